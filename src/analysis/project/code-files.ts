@@ -11,9 +11,11 @@ export function codeFilesBelow(top: string, root: string, isWanted: Filter): str
   const files: string[] = [];
   function addFrom(folder: string, outer: readonly IgnoreList[]): void {
     const lists = listsFor(folder, outer);
-    for (const entry of files.length > MAX_INDEXED_FILES ? [] : entriesIn(folder)) {
+    if (files.length > MAX_INDEXED_FILES) return;
+    for (const entry of entriesIn(folder)) {
       const name = entry.replace(/\/$/, '');
-      const [path, isFolder] = [join(folder, name), name !== entry];
+      const path = join(folder, name);
+      const isFolder = entry.endsWith('/');
       const isSkipped = isFolder ? name === 'node_modules' || isTestFolder(name) : hasTestName(name);
       if (isSkipped || isIgnored(path, isFolder, lists) || !isWanted(path, isFolder)) continue;
       if (isFolder) addFrom(path, lists);

@@ -42,7 +42,9 @@ function stampOf(file: string, { mtimeMs, ctimeMs, size }: Stats): string {
   const times = `${mtimeMs} ${ctimeMs} ${size}`;
   const isFinal = Math.abs(Date.now() - ctimeMs) > CLOCK_STEP_MS;
   const known = checksums.get(file);
-  if (size > MAX_FILE_BYTES || (isFinal && known?.times !== times)) return times;
+  if (size > MAX_FILE_BYTES) return times;
+  // The file was not read within a clock step of its last change, so its times are enough.
+  if (isFinal && known?.times !== times) return times;
   if (isFinal && known?.isFinal) return known.stamp;
   // Not imported: loading it would add to every start.
   const stamp = `${times} ${process.getBuiltinModule('node:zlib').crc32(readFileSync(file))}`;
@@ -101,7 +103,10 @@ export function readSource(file: string, maxBytes = MAX_FILE_BYTES): string | un
     if (known !== undefined) return known;
     const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
     if (text.includes('\0')) return undefined;
-    if (kept.length > MAX_KEPT_LENGTH) [kept.byFile, kept.length] = [new Map<string, string>(), 0];
+    if (kept.length > MAX_KEPT_LENGTH) {
+      kept.byFile = new Map();
+      kept.length = 0;
+    }
     kept.byFile.set(file, text);
     kept.length += text.length;
     return text;
@@ -127,7 +132,8 @@ export const entriesIn = observed(
   (folder): readonly string[] => {
     try {
       return readdirSync(folder, { withFileTypes: true })
-        .flatMap((entry) => (entry.isDirectory() ? `${entry.name}/` : entry.isFile() ? entry.name : []))
+        .filter((entry) => entry.isDirectory() || entry.isFile())
+        .map((entry) => (entry.isDirectory() ? `${entry.name}/` : entry.name))
         .sort();
     } catch {
       return [];

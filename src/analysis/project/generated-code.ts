@@ -27,12 +27,15 @@ const TIGHT_KEYWORD = /[;{}](?:await|catch|const|function|if|let|return|throw|va
 
 /** Whether most of the code is on long lines without spacing. */
 export function isMinified(text: string): boolean {
+  /** The length of the minified lines, minus that of the others. */
   let balance = 0;
   for (let start = 0, end; start < text.length; start = end) {
     end = text.indexOf('\n', start) + 1 || text.length;
-    const long = end - start > LONG_LINE ? text.slice(start, end) : undefined;
-    if (long?.startsWith('//')) continue;
-    balance += long?.split(TIGHT_KEYWORD, 4).length === 4 ? end - start : start - end;
+    const length = end - start;
+    const longLine = length > LONG_LINE ? text.slice(start, end) : undefined;
+    if (longLine?.startsWith('//')) continue;
+    const hasThreeTightKeywords = longLine?.split(TIGHT_KEYWORD, 4).length === 4;
+    balance += hasThreeTightKeywords ? length : -length;
   }
   return balance > 0;
 }

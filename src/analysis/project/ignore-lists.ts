@@ -22,6 +22,7 @@ export const ignoreListOf = (folder: string, patterns: Parameters<Ignore['add']>
 
 const listsIn = perSnapshot((folder): readonly IgnoreList[] =>
   ['.git/info/exclude', '.gitignore']
+    // The folder must have the entry `.git/` or `.gitignore`.
     .filter((name) => entriesIn(folder).includes(name.replace('info/exclude', '')))
     .map((name) => ignoreListOf(folder, readSource(join(folder, name)) ?? '')),
 );

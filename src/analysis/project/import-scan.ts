@@ -29,9 +29,10 @@ const BEFORE_SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"`/]/g;
 function isSpecifierAfter(before: readonly Token[]): boolean {
   const isCall = before.at(-1)?.text === '(';
   const [owner, keyword] = [-2, -1].map((at) => before.at(isCall ? at - 1 : at)?.text);
-  return keyword === 'require'
-    ? isCall
-    : owner !== '.' && (keyword === 'import' || (keyword === 'from' && !isCall));
+  if (keyword === 'require') return isCall;
+  // A method such as `loader.import('name')` imports nothing.
+  if (owner === '.') return false;
+  return keyword === 'import' || (keyword === 'from' && !isCall);
 }
 
 /**
@@ -70,10 +71,16 @@ const IMPORT_TYPE = /\b(?:import|require)\s*\(\s*['"][^'"\n]*['"]/g;
 /** The types of a JSDoc comment: the text between the outer braces after each tag. */
 function typesIn(comment: string): string[] {
   const types: string[] = [];
-  let [start, depth] = [0, 0];
+  let start = 0;
+  let depth = 0;
   for (const { 0: sign, index } of comment.matchAll(/@\w+(?: +[\w$.]+)?\s*\{|[{}]/g)) {
-    if (sign.startsWith('@')) [start, depth] = [index, 1];
-    else if (depth > 0 && (depth += sign === '{' ? 1 : -1) === 0) types.push(comment.slice(start, index));
+    if (sign.startsWith('@')) {
+      start = index;
+      depth = 1;
+    } else if (depth > 0) {
+      depth += sign === '{' ? 1 : -1;
+      if (depth === 0) types.push(comment.slice(start, index));
+    }
   }
   return types;
 }
@@ -88,26 +95,35 @@ function importsInJsDoc(comment: string): ScannedImport[] {
 /** @param isInstalled - Whether the text may be build output, whose module syntax the parser will restore. */
 export function importsIn(source: string, isInstalled = false): ScannedImports {
   const imports: ScannedImport[] = [];
-  const [stars, renamed, forwarded] = [[] as string[], [] as string[], new Map<string, string>()];
-  const end = [...source.matchAll(BEFORE_SPECIFIER)].at(-1)?.index;
+  const stars: string[] = [];
+  const renamed: string[] = [];
+  const forwarded = new Map<string, string>();
+  const lastKeyword = [...source.matchAll(BEFORE_SPECIFIER)].at(-1)?.index;
+  if (lastKeyword === undefined) return { imports, stars, forwarded, renamed };
+
+  function noteSpecifier(specifier: string, before: readonly Token[]): void {
+    const { keyword, clause = [] } = before.at(-1)?.text === 'from' ? clauseOf(before) : {};
+    const bindings = bindingsIn(clause);
+    imports.push({ specifier, names: bindings?.map(({ name }) => name) });
+
+    const isStar = keyword === 'export' && clause.join() === '*';
+    if (isStar || (isInstalled && isCompiledStar(before))) stars.push(specifier);
+    if (keyword !== 'export' || !bindings) return;
+    for (const { name, alias } of bindings) {
+      if (name === alias) forwarded.set(name, specifier);
+      else renamed.push(alias);
+    }
+  }
+
+  /** The tokens since the last specifier. */
   let before: Token[] = [];
-  for (const token of end === undefined ? [] : tokensOf(source)) {
+  for (const token of tokensOf(source)) {
     if (token.kind === 'comment') {
       if (hasTypeTag(token.text)) imports.push(...importsInJsDoc(token.text));
     } else if (token.kind === 'string' && isSpecifierAfter(before)) {
-      const specifier = copyOf(token.text.slice(1, -1));
-      const { keyword, clause = [] } = before.at(-1)?.text === 'from' ? clauseOf(before) : {};
-      const bindings = bindingsIn(clause);
-      imports.push({ specifier, names: bindings?.map(({ name }) => name) });
-      if ((keyword === 'export' && clause.join() === '*') || (isInstalled && isCompiledStar(before))) {
-        stars.push(specifier);
-      }
-      for (const { name, alias } of keyword === 'export' ? (bindings ?? []) : []) {
-        if (name === alias) forwarded.set(name, specifier);
-        else renamed.push(alias);
-      }
+      noteSpecifier(copyOf(token.text.slice(1, -1)), before);
       before = [];
-    } else if (token.start > (end ?? 0) && token.text !== '(') {
+    } else if (token.start > lastKeyword && token.text !== '(') {
       break;
     } else {
       before.push(token);

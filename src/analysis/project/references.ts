@@ -95,6 +95,29 @@ const holding = (nodes: readonly Node[], keys: readonly string[]): Holder[] =>
 const all = (flows: readonly Flow[]): Flow =>
   flows.every((flow) => flow !== undefined) ? flows.flat() : undefined;
 
+/**
+ * The next holders after an instruction reads a member of a holder or calls it. For a value under
+ * `['events']`, `bus.events` is one, and `bus.name` is none. `use` if the instruction does something else.
+ */
+function partsTakenBy(user: Node, { node, keys }: Holder): Flow | 'use' {
+  const { code, sources } = user;
+  const [first, ...rest] = keys;
+  // Without keys, the holder is the value itself.
+  if (first === undefined) return 'use';
+  if (code.op === 'load' && constantKeyOf(code.key)) {
+    return constantKeyOf(code.key) === first ? holding([user], rest) : [];
+  }
+
+  if (code.op !== 'call' || code.args.some(({ value }) => sources.get(value) === node)) return 'use';
+  if (sources.get(code.callee) === node) return holding([user], rest);
+
+  // The holder is the receiver of a method.
+  const method = constantKeyOf(code.callee);
+  if (first === RESULT || method === undefined || method === 'then') return 'use';
+  // What the holder's methods do with the value is found through their `this`.
+  return method === first ? holding([user], rest.slice(1)) : [];
+}
+
 const MAX_DEPTH = 16;
 const MAX_HOLDERS = 500;
 
@@ -125,13 +148,7 @@ export class References {
     if (!node || depth > MAX_DEPTH) return undefined;
     const { code, module, sources } = node;
     const only = (nodes: readonly (Node | undefined)[]): Node | undefined =>
-      nodes.length === 1 ? this.definitionOf(nodes[0], depth + 1) : undefined;
-    const propertyOf = (owner: Node | undefined, name: string | undefined): Node | undefined => {
-      if (owner?.code.op !== 'object' || name === undefined) return undefined;
-      const written = owner.code.properties.filter(({ key }) => constantKeyOf(key) === name);
-      const stored = assignedBy(find(owner.module, 'store', name));
-      return only([...written.flatMap(({ value }) => owner.sources.get(value) ?? []), ...stored]);
-    };
+      this.#definitionOfOnly(nodes, depth);
     switch (code.op) {
       case 'await':
       case 'hasType':
@@ -143,7 +160,7 @@ export class References {
       case 'load': {
         const owner = only([sources.get(code.object)]);
         const isLibrary = owner?.code.op === 'import' || owner?.code.op === 'global';
-        return isLibrary ? owner : propertyOf(owner, constantKeyOf(code.key));
+        return isLibrary ? owner : this.#definitionOfProperty(owner, constantKeyOf(code.key), depth);
       }
       case 'call': {
         const callee = code.form === 'new' ? only([sources.get(code.callee)]) : undefined;
@@ -151,22 +168,38 @@ export class References {
       }
       case 'import': {
         const file = this.#fileOf(code.specifier, module);
-        if (file === undefined) return node;
-        const target = this.crossesFiles ? this.project.load(file) : undefined;
-        if (!target) return undefined;
-        const local = target.exports.size > 0 ? target.exports.get(code.name ?? '') : 'exports';
-        if (typeof local !== 'string') return undefined;
-        const stores = find(target, 'store', 'exports');
-        const value = only(
-          assignedBy(stores[0] ? stores : find(target, 'write', target.variables.get(local))),
-        );
-        return local === 'exports' && code.name && code.name !== 'default'
-          ? propertyOf(value, code.name)
-          : value;
+        return file === undefined ? node : this.#definitionOfExport(file, code.name, depth);
       }
       default:
         return node;
     }
+  }
+
+  /** A value with several sources, such as a variable that is assigned twice, has no single definition. */
+  #definitionOfOnly(sources: readonly (Node | undefined)[], depth: number): Node | undefined {
+    return sources.length === 1 ? this.definitionOf(sources[0], depth + 1) : undefined;
+  }
+
+  #definitionOfProperty(owner: Node | undefined, name: string | undefined, depth: number): Node | undefined {
+    if (owner?.code.op !== 'object' || name === undefined) return undefined;
+    const properties = owner.code.properties.filter(({ key }) => constantKeyOf(key) === name);
+    const inLiteral = properties.flatMap(({ value }) => owner.sources.get(value) ?? []);
+    const stored = assignedBy(find(owner.module, 'store', name));
+    return this.#definitionOfOnly([...inLiteral, ...stored], depth);
+  }
+
+  #definitionOfExport(file: string, name: string | undefined, depth: number): Node | undefined {
+    const target = this.crossesFiles ? this.project.load(file) : undefined;
+    if (!target) return undefined;
+    // A file without ES exports is CommonJS, whose exports are the properties of `exports`.
+    const local = target.exports.size > 0 ? target.exports.get(name ?? '') : 'exports';
+    if (typeof local !== 'string') return undefined;
+
+    const stores = find(target, 'store', 'exports');
+    const assignments = stores.length > 0 ? stores : find(target, 'write', target.variables.get(local));
+    const value = this.#definitionOfOnly(assignedBy(assignments), depth);
+    const isProperty = local === 'exports' && name && name !== 'default';
+    return isProperty ? this.#definitionOfProperty(value, name, depth) : value;
   }
 
   /** The first holders of a definition. For an object, they include `this` in its methods. */
@@ -175,13 +208,16 @@ export class References {
     const { code, module, sources } = node;
     const methods = module.functions.filter((fn) => ownerOf(module, fn) === node);
     const selves = holding(methods.flatMap((fn) => nodesOf(fn, module)).filter(isThis), keys);
+    // Only the prototype of a class has `types`.
     if (!code.types) return [{ node, keys }, ...selves];
+
     // A container may inject an instance of a decorated class anywhere, and a base class may read any field.
     const isOpen = methods.some((fn) => fn.decorators.length > 0) || (code.prototype && keys.length > 0);
     const constructor = sources.get(code.properties[0]?.value);
     return constructor && !isOpen ? [{ node: constructor, keys: [RESULT, ...keys] }, ...selves] : undefined;
   }
 
+  /** The holders of an exported value in the files that import it. */
   #importsOf(module: IrModule, keys: readonly string[]): Flow {
     if (this.ignoresUnusedExports && !this.project.mayImport(module.file, keys[0] ?? '')) return [];
     const inImporter = (importer: IrModule | undefined): Flow => {
@@ -230,13 +266,13 @@ export class References {
   /** Where an instruction copies a holder to; `use` if it does something else with it. */
   #copiesBy(user: Node, { node, keys }: Holder): Flow | 'use' {
     const { code, module, fn } = user;
-    const [first, ...rest] = keys;
     const is = (operand: Operand | undefined): boolean => user.sources.get(operand) === node;
+    // The test in `count ?? 0` does nothing with the value.
     if (node.hasDefault && user === node.users[0]) return [];
     if (code.op === 'await' || code.op === 'hasType' || user.hasDefault) return [{ node: user, keys }];
     if (code.op === 'write' || (code.op === 'store' && is(code.from))) return this.readersOf(user, keys);
     // A top level returns the `module` object of CommonJS.
-    if (code.op === 'return' && fn.kind === 'module') return this.#importsOf(module, rest);
+    if (code.op === 'return' && fn.kind === 'module') return this.#importsOf(module, keys.slice(1));
     if (code.op === 'return' && fn.kind !== 'getter') {
       return holding(find(module, 'closure', fn), [RESULT, ...keys]);
     }
@@ -245,15 +281,7 @@ export class References {
       const under = (name?: string): Flow => (name ? this.holdersOf(user, [name, ...keys]) : undefined);
       return all(names.filter((name) => name !== 'constructor').map(under));
     }
-    if (first === undefined) return 'use';
-    if (code.op === 'load' && constantKeyOf(code.key))
-      return constantKeyOf(code.key) === first ? holding([user], rest) : [];
-    if (code.op !== 'call' || code.args.some(({ value }) => is(value))) return 'use';
-    if (is(code.callee)) return holding([user], rest);
-    if (first === RESULT || constantKeyOf(code.callee) === undefined || constantKeyOf(code.callee) === 'then')
-      return 'use';
-    // What the holder's methods do with the value is found through their `this`.
-    return constantKeyOf(code.callee) === first ? holding([user], rest.slice(1)) : [];
+    return partsTakenBy(user, { node, keys });
   }
 
   /**

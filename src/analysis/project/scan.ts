@@ -50,8 +50,12 @@ function commentsIn(text: string): Map<number, number> {
 
 /** A text without any comment. This runs the lexer, so it is for the few files that need it. */
 export function withoutAllComments(text: string): string {
-  let [code, from] = ['', 0];
-  for (const [start, end] of commentsIn(text)) [code, from] = [`${code}${text.slice(from, start)} `, end];
+  let code = '';
+  let from = 0;
+  for (const [start, end] of commentsIn(text)) {
+    code += `${text.slice(from, start)} `;
+    from = end;
+  }
   return code + text.slice(from);
 }
 
@@ -132,8 +136,8 @@ const DATA_USE = /^(?:\s*\??\.(?!\s*(?:bind|call|apply)\b)\s*[\w$]| [-+*/] )/;
 const DECLARATION = /\bconst ([\w$]+) = [\w$.?[\]]*$/;
 
 /**
- * Whether a text may call what has a name, or pass it on. It does not if it only takes it apart, as in
- * `const at = node.start; at.line`.
+ * Whether a text may call the value with this name, or pass it on. Reading its properties does not count,
+ * even through a variable, as in `const at = node.start; at.line`.
  */
 export function mayCall(code: string, name: string): boolean {
   let isCalled = false;
@@ -141,7 +145,9 @@ export function mayCall(code: string, name: string): boolean {
     for (const at of occurrencesOf(code, next)) {
       const before = code.slice(Math.max(0, at - 200), at);
       const after = code.slice(at + next.length, at + next.length + 40);
-      if (DATA_USE.test(after) || (next !== name && /(?<!export )const $/.test(before))) continue;
+      if (DATA_USE.test(after)) continue;
+      // The declaration of the variable that is being followed is no use of it.
+      if (next !== name && /(?<!export )const $/.test(before)) continue;
       const variable = after.startsWith(';') ? DECLARATION.exec(before)?.[1] : undefined;
       if (variable === undefined) isCalled = true;
       else yield variable;

@@ -67,6 +67,8 @@ export async function asOneRun<T>(command: () => T | Promise<T>): Promise<T> {
 export function noteLint(file: string): void {
   const stated = process.env['KAFKA_TRANSACTIONS_SINGLE_RUN'];
   if (runs > 0 || (stated ? stated === 'true' : SEEMS_SINGLE_RUN)) return;
+
+  // A second lint of the same file may follow an edit.
   const isExpired = lintedSinceCheck.has(file) || performance.now() - checkedAt > LIFETIME_MS;
   if (stated || isExpired || checks.length <= FEW_OBSERVATIONS) refresh();
   lintedSinceCheck.add(file);

@@ -43,7 +43,7 @@ export const barrelsBehind = (file: string, root: string): string[] =>
 
 /** A barrel in which no declaration is found is listed as the exporter itself. */
 const provides = (barrel: string, name: string, root: string): boolean =>
-  filesExporting(barrel, name, root).some((one) => one !== barrel);
+  filesExporting(barrel, name, root).some((exporter) => exporter !== barrel);
 
 const exportersIn = perProject((file, root) =>
   onceByKey((name: string): readonly string[] => {
@@ -62,6 +62,7 @@ const exportersIn = perProject((file, root) =>
   }),
 );
 
+/** Whether a file re-exports from others, with `export * from` or `export { name } from`. */
 export const isBarrel = (file: string): boolean =>
   scanFile(file).stars.length + scanFile(file).forwarded.size > 0;
 
@@ -77,10 +78,19 @@ export const filesExporting = (file: string, name: string, root: string): readon
  */
 export function filesDeclaringType(file: string, name: string, root: string): readonly string[] {
   const declarations = declarationsOf(file);
-  const isValue = (one: string): boolean => mentions(declaredExportsOf(one), name);
+  const isValue = (exporter: string): boolean => mentions(declaredExportsOf(exporter), name);
   return declarations === undefined || filesExporting(file, name, root).some(isValue)
     ? []
     : filesExporting(declarations, name, root);
+}
+
+/** The files behind a barrel that export `names`. The target itself stands for any other import. */
+function exportersBehind(target: string, names: ScannedImport['names'], root: string): readonly string[] {
+  if (!names || !isBarrel(target)) return [target];
+  return names.flatMap((name) => {
+    const found = filesExporting(target, name, root);
+    return found.length > 0 ? found : target;
+  });
 }
 
 /**
@@ -92,11 +102,7 @@ export function exportersOf(imports: Iterable<ScannedImport>, file: string, root
   for (const { specifier, names } of imports) {
     const target = resolveSpecifier(specifier, file, root);
     if (target.kind !== 'file') continue;
-    for (const found of names && isBarrel(target.file)
-      ? names.map((name) => filesExporting(target.file, name, root))
-      : [[]]) {
-      for (const exporter of found.length > 0 ? found : [target.file]) exporters.add(exporter);
-    }
+    for (const exporter of exportersBehind(target.file, names, root)) exporters.add(exporter);
     for (const name of names ?? []) {
       for (const exporter of filesDeclaringType(target.file, name, root)) exporters.add(exporter);
     }

@@ -32,9 +32,9 @@ const hasTestFolder = (path: string): boolean => path.split(sep).some(isTestFold
  * are real paths.
  */
 export function isTestFile(file: string, text: string, cwd: string): boolean {
-  if (SCRATCH_NAME.test(basename(file)) ? usesTestFramework(withoutAllComments(text)) : hasTestName(file)) {
-    return true;
-  }
+  const mayBeScratch = SCRATCH_NAME.test(basename(file));
+  if (mayBeScratch ? usesTestFramework(withoutAllComments(text)) : hasTestName(file)) return true;
+
   const folder = dirname(file);
   return (
     hasTestFolder(isInside(cwd, file) ? relative(cwd, folder) : folder) &&

@@ -58,14 +58,17 @@ export function splitAt(trees: readonly TokenTree[], separator: string): TokenTr
 export function statementsIn(trees: readonly TokenTree[]): TokenTree[][] {
   const statements: TokenTree[][] = [[]];
   for (const tree of trees) {
+    if (tree.text === ';') {
+      statements.push([]);
+      continue;
+    }
+
     const previous = statements.at(-1)?.at(-1);
     const isComplete = previous !== undefined && /[\w$'"`{[(]$/.test(previous.text);
-    if (tree.text === ';' || (isComplete && tree.startsLine && (tree.isWord || tree.text === '0'))) {
-      statements.push([]);
-    }
-    if (tree.text !== ';') {
-      statements.at(-1)?.push(tree);
-    }
+    // esbuild's `0 && (module.exports = { … })` starts with no word.
+    const mayStartStatement = tree.startsLine && (tree.isWord || tree.text === '0');
+    if (isComplete && mayStartStatement) statements.push([]);
+    statements.at(-1)?.push(tree);
   }
   return statements;
 }

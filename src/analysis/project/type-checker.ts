@@ -64,7 +64,8 @@ function receiverOfMethod(node: TSESTree.Node): TSESTree.Node | undefined {
   const readsMethod =
     node.type === T.ObjectPattern &&
     node.properties.some(
-      (one) => one.type === T.Property && METHOD_NAMES.has(staticName(one.key, one.computed)),
+      (property) =>
+        property.type === T.Property && METHOD_NAMES.has(staticName(property.key, property.computed)),
     );
   return readsMethod ? node : undefined;
 }
@@ -124,9 +125,8 @@ function typeIn({ client: owner, shape }: ClientModule, name: string): ClientTyp
     exported ?? name.charAt(0).toLowerCase() + name.slice(1),
   );
   const { kind } = typeOf(client, type);
-  return (exported === undefined ? UNEXPORTED.has(kind) : kind !== 'other')
-    ? { is: 'client', client, type }
-    : undefined;
+  const isClientType = exported === undefined ? UNEXPORTED.has(kind) : kind !== 'other';
+  return isClientType ? { is: 'client', client, type } : undefined;
 }
 
 const PACKAGES = '/node_modules/';

@@ -10,9 +10,9 @@ export const installedPackageOf = (file: string): string | undefined =>
  * Whether a file is in an installed package, seen from a file of the project. The project may itself lie in a
  * `node_modules`.
  */
-export function isInstalledFor(own: string, file: string): boolean {
+export function isInstalledFor(projectFile: string, file: string): boolean {
   const folder = installedPackageOf(file);
-  return folder !== undefined && folder !== installedPackageOf(own);
+  return folder !== undefined && folder !== installedPackageOf(projectFile);
 }
 
 /**

@@ -2,8 +2,9 @@
 import { installedPackageOf } from './installed-paths.js';
 import { runnerCommentIn, type RunnerComment } from '../runner-comment.js';
 
-/** Code that every runner has, and the first of `CLIENT_CODE` that a client's runner has. */
+/** Code that every runner has. */
 const RUNNER_CODE = ['function createTransactionRunner(', 'createProducer must return a new producer'];
+/** The first entry whose code a runner has gives its client. */
 const CLIENT_CODE = [
   ['rdkafka', 'initTransactions'],
   ['platformatic', 'beginTransaction'],

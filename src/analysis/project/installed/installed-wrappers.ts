@@ -14,21 +14,22 @@ import { dependenciesIn, manifestIn, mappedTargets } from '../resolution/manifes
 import { findFirst, findModule, isDeclaration } from '../resolution/source-paths.js';
 import { NEST_TRANSPORT, requiresClient, wrapsClient } from './wrapper-manifests.js';
 
+const SCRIPT = /\.[cm]?[jt]sx?$/;
+
 /** An entry of a package, and the scripts that it leads to by relative imports. */
 export const filesBehind = perSnapshot((entry): readonly string[] => {
   const folder = installedPackageOf(entry);
   if (folder === undefined) return [entry];
   const limit = MAX_INSTALLED_FILES[wrapsClient(folder) ? 'wrapper' : 'other'];
+  const scriptsImportedBy = (file: string): string[] =>
+    scanFile(file)
+      .imports.filter(({ specifier }) => specifier.startsWith('.'))
+      .flatMap(({ specifier }) => findModule(resolve(file, '..', specifier), folder) ?? [])
+      .filter((imported) => isInside(folder, imported) && SCRIPT.test(imported));
+
   let count = 0;
   const files = reachableFrom([entry], (file) =>
-    (count++ < limit && obstacleIn(file) !== 'too-large' ? scanFile(file).imports : []).flatMap(
-      ({ specifier }) => {
-        const next = specifier.startsWith('.')
-          ? findModule(resolve(file, '..', specifier), folder)
-          : undefined;
-        return next !== undefined && isInside(folder, next) && /\.[cm]?[jt]sx?$/.test(next) ? next : [];
-      },
-    ),
+    count++ < limit && obstacleIn(file) !== 'too-large' ? scriptsImportedBy(file) : [],
   );
   return [...files].slice(0, limit);
 });
@@ -39,7 +40,7 @@ export const filesIn = (folder: string): string[] =>
     if (entry.endsWith('/')) {
       return entry === 'node_modules/' ? [] : filesIn(join(folder, entry.slice(0, -1)));
     }
-    return /\.[cm]?[jt]sx?$/.test(entry) ? join(folder, entry) : [];
+    return SCRIPT.test(entry) ? join(folder, entry) : [];
   });
 
 /**
@@ -180,7 +181,7 @@ export const scriptBeside = (declarations: string): string =>
 export const declarationsBeside = (script: string): string | undefined =>
   ['.d.$1ts', '.d.ts']
     .map((end) => script.replace(/\.([cm]?)js$/, end))
-    .find((one) => isDeclaration(one) && isFile(one));
+    .find((file) => isDeclaration(file) && isFile(file));
 
 /** The declaration file with the types that a compiler has removed from an installed script. */
 export function declarationsOf(script: string): string | undefined {
@@ -191,6 +192,6 @@ export function declarationsOf(script: string): string | undefined {
     declarationsBeside(script) ??
     stringsOf([types, typings, ...(exports ? mappedTargets(folder, 'exports', '', ['types', 'import']) : [])])
       .map((path) => join(folder, path))
-      .find((one) => isDeclaration(one) && isInside(folder, one) && isFile(one))
+      .find((file) => isDeclaration(file) && isInside(folder, file) && isFile(file))
   );
 }

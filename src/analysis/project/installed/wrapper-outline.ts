@@ -14,7 +14,7 @@ const CLIENT_METHODS = ['transaction', 'beginTransaction', 'sendOffsets', 'sendO
 const UNNAMED: ReadonlySet<string> = new Set(['default', 'constructor', 'exports']);
 const MODIFIERS: ReadonlySet<string> = new Set(['static', 'async', 'get', 'set', '*']);
 
-/** A piece of code, and the names under which other code reaches it. With no name, it may run unasked. */
+/** A piece of code, and the names under which other code reaches it. With no name, it may run anyway. */
 interface Definition {
   readonly names: readonly string[];
   readonly code: readonly TokenTree[];
@@ -27,11 +27,13 @@ const unquoted = (tree: TokenTree | undefined): string[] =>
 const namesDefinedBy = (statement: readonly TokenTree[]): string[] =>
   statement.flatMap(({ text, isWord }, index) => {
     const isDeclared = /^(?:function|class)$/.test(statement[index - 1]?.text ?? '');
-    return isWord && (isDeclared || text === 'default' || statement[index + 1]?.text === '=') ? text : [];
+    const isAssigned = statement[index + 1]?.text === '=';
+    const isDefined = isDeclared || isAssigned || text === 'default';
+    return isWord && isDefined ? text : [];
   });
 
 /** The name of a member, or of a property in an object literal. */
-function keyOf(member: readonly TokenTree[]): string[] {
+function memberNameOf(member: readonly TokenTree[]): string[] {
   const key = member.find(({ text }, index) => !MODIFIERS.has(text) || member[index + 1]?.text === '(');
   return key?.isWord ? [key.text] : [];
 }
@@ -44,14 +46,15 @@ function fieldIn(code: readonly TokenTree[]): Definition {
   const [receiver, , key, ...value] = code[1]?.children ?? code;
   const holdsFunction =
     receiver?.text === 'this' && value.some(({ text }) => /^(?:=>|function|bind)$/.test(text));
-  return { names: !holdsFunction ? [] : key?.isWord ? [key.text] : unquoted(key), code };
+  if (!holdsFunction) return { names: [], code };
+  return { names: key?.isWord ? [key.text] : unquoted(key), code };
 }
 
 const membersIn = (body: readonly TokenTree[]): Definition[] =>
   statementsIn(body).flatMap((code) =>
     code[0]?.text === 'constructor'
       ? [{ names: [], code: code.slice(0, -1) }, ...statementsIn(code.at(-1)?.children ?? []).map(fieldIn)]
-      : { names: keyOf(code), code },
+      : { names: memberNameOf(code), code },
   );
 
 /** What a top-level statement defines. */
@@ -68,7 +71,7 @@ function definitionsIn(statement: readonly TokenTree[]): Definition[] {
   }
   // `__export(exports, { open: () => begin })`
   if (/^_+export$/.test(first)) {
-    return splitAt(args[1]?.[0]?.children ?? [], ',').map((code) => ({ names: keyOf(code), code }));
+    return splitAt(args[1]?.[0]?.children ?? [], ',').map((code) => ({ names: memberNameOf(code), code }));
   }
   if (statement[2]?.text === 'defineProperty' && args[0]?.[0]?.text === 'exports') {
     return [{ names: unquoted(args[1]?.[0]), code: statement }];

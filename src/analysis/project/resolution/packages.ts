@@ -45,27 +45,30 @@ export function installedFolderOf(name: string, folder: string, root?: string): 
 
 /** The package that a name stands for in a folder. */
 export function findPackage(name: string, folder: string, root: string): Package {
-  const at = (path: string | undefined): Package =>
+  const packageAt = (path: string | undefined): Package =>
     path !== undefined && isFolder(path) && isOwnPath(path, root)
       ? { kind: 'own', folder: path }
       : { kind: 'installed', name };
-  const own = packageFolderOf(folder, root);
-  if (manifestIn(own)?.['name'] === name && !dependenciesIn(own).has(name)) return at(own);
+  const packageFolder = packageFolderOf(folder, root);
+  if (manifestIn(packageFolder)?.['name'] === name && !dependenciesIn(packageFolder).has(name)) {
+    return packageAt(packageFolder);
+  }
 
-  const declaring = [...foldersUpTo(own, root)].find((one) => dependenciesIn(one).has(name)) ?? own;
+  const declaring =
+    [...foldersUpTo(packageFolder, root)].find((above) => dependenciesIn(above).has(name)) ?? packageFolder;
   const range = dependenciesIn(declaring).get(name) ?? '';
   const path = PATH_RANGE.exec(range)?.[1];
-  if (path !== undefined) return at(realPathOf(resolve(declaring, path)));
+  if (path !== undefined) return packageAt(realPathOf(resolve(declaring, path)));
   const alias = ALIAS_RANGE.exec(range)?.[1];
   if (range.startsWith('npm:') && alias !== undefined) return { kind: 'installed', name: alias };
 
   const member = membersByName(root).get(alias ?? name);
   const isInWorkspace = range.startsWith('workspace:');
-  if (isInWorkspace && member !== undefined) return at(member);
-  const installed = installedFolderOf(name, own, root);
-  if (installed !== undefined) return at(installed);
+  if (isInWorkspace && member !== undefined) return packageAt(member);
+  const installed = installedFolderOf(name, packageFolder, root);
+  if (installed !== undefined) return packageAt(installed);
   if (isInWorkspace) return { kind: 'missing' };
-  return at(member !== undefined && fits(member, range) ? member : undefined);
+  return packageAt(member !== undefined && fits(member, range) ? member : undefined);
 }
 
 /** A member is linked only if its version fits. Otherwise the published package is installed. */
@@ -80,11 +83,13 @@ const declaresClient = (folder: string): boolean =>
 
 const hasClientMember = perProject((_, root) => [...membersOf(root)].some(declaresClient));
 
-const hasClientFrom = perProject((own, root): boolean => {
-  const packages = [...foldersUpTo(own, root)].filter(manifestIn);
+const hasClientFrom = perProject((packageFolder, root): boolean => {
+  const packages = [...foldersUpTo(packageFolder, root)].filter(manifestIn);
   if (packages.length === 0 || packages.some(declaresClient) || hasClientMember('', root)) return true;
   const archived = archivedWrappersFor(root);
   if (packages.some((folder) => [...archived].some((name) => dependenciesIn(folder).has(name)))) return true;
+
+  // Follows the project's linked packages, and collects the installed ones on the way.
   const installed: string[] = [];
   const linked = reachableFrom(packages, (folder) => {
     const copies = join(folder, 'node_modules');

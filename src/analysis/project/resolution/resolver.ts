@@ -88,9 +88,12 @@ function resolveRelative(specifier: string, from: string, root: string): Target 
   let file = findPath(path + suffix, root);
   if (file === undefined) {
     const rootDirs = tsconfigOf(from, root)?.rootDirs ?? [];
-    const [own] = rootDirs.filter((folder) => isInside(folder, path)).sort((a, b) => b.length - a.length);
-    if (own !== undefined) {
-      file = findFirst(rootDirs, (other) => findPath(join(other, relative(own, path)) + suffix, root));
+    // The folders in `rootDirs` act as one, so the same relative path is tried in each.
+    const [innermost] = rootDirs
+      .filter((folder) => isInside(folder, path))
+      .sort((a, b) => b.length - a.length);
+    if (innermost !== undefined) {
+      file = findFirst(rootDirs, (other) => findPath(join(other, relative(innermost, path)) + suffix, root));
     }
   }
   if (file !== undefined && isInstalledDeclaration(from)) file = declarationsBeside(file) ?? file;
@@ -161,14 +164,12 @@ function builtPathsOf(folder: string, subpath: string, { mode }: ResolutionScope
  * read.
  */
 function findWrapperEntry(folder: string, subpath: string, scope: ResolutionScope): string | undefined {
-  const asEntry = (file: string | undefined): string | undefined =>
-    file !== undefined &&
-    isInside(folder, file) &&
-    SOURCE_FILE.test(file) &&
-    !isDeclaration(file) &&
-    isWrapper(folder, file)
-      ? file
-      : undefined;
+  const asEntry = (file: string | undefined): string | undefined => {
+    if (file === undefined || !isInside(folder, file)) return undefined;
+    const isScript = SOURCE_FILE.test(file) && !isDeclaration(file);
+    return isScript && isWrapper(folder, file) ? file : undefined;
+  };
+
   const built = asEntry(findFirst(builtPathsOf(folder, subpath, scope), findByPath));
   if (built !== undefined && !unreadableBehind(built)) return built;
   const source = asEntry(findExported(folder, subpath, { ...scope, root: folder }));
@@ -182,7 +183,8 @@ function findWrapperEntry(folder: string, subpath: string, scope: ResolutionScop
 function findMissingEntry(folder: string, subpath: string, scope: ResolutionScope): string | undefined {
   const [path] = builtPathsOf(folder, subpath, scope);
   const isNamed = manifestIn(folder)?.['exports'] !== undefined || subpath === '';
-  return isNamed && path !== undefined && /\.[cm]?js$/.test(path) && !isFile(path) ? path : undefined;
+  if (!isNamed || path === undefined) return undefined;
+  return /\.[cm]?js$/.test(path) && !isFile(path) ? path : undefined;
 }
 
 /**
@@ -263,6 +265,8 @@ function resolveBare(specifier: string, scope: ResolutionScope): Target {
     aliased.length === 0 && tsconfig?.baseUrl !== undefined ? [join(tsconfig.baseUrl, specifier)] : aliased;
   const file = findFirst(paths, (path) => findPath(path + (specifier.endsWith('/') ? sep : ''), root));
   if (file !== undefined && isOwnPath(file, root)) return resolvedAs(file, specifier, root);
+
+  // An alias may point to a client in `node_modules`.
   const installed = aliased[0]?.split(`${sep}node_modules${sep}`)[1]?.replaceAll(sep, '/');
   if (installed !== undefined && isClientPackage(installed)) return resolveByName(installed);
   if (specifier.startsWith('#')) return resolveImported(specifier, scope);

@@ -37,7 +37,10 @@ function findFile(path: string): string | undefined {
   const extension = extname(path);
   const stem = path.slice(0, path.length - extension.length);
   const named = SOURCES_OF[extension]?.map((source) => stem + source) ?? (extension === '' ? [] : [path]);
-  return named.find(isFile) ?? findFirst(EXTENSIONS, (one) => (isFile(path + one) ? path + one : undefined));
+  return (
+    named.find(isFile) ??
+    findFirst(EXTENSIONS, (suffix) => (isFile(path + suffix) ? path + suffix : undefined))
+  );
 }
 
 const findIndex = (folder: string): string | undefined =>

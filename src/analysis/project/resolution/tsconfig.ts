@@ -62,12 +62,14 @@ function optionsOf(file: string, root: string, extending: readonly string[] = []
   if (extending.includes(file)) return new Map();
   const { extends: bases, compilerOptions, files, include, exclude } = readTsconfig(file, root);
   const folder = dirname(file);
-  const own = Object.entries({ ...fieldsOf(compilerOptions), files, include, exclude });
+  const declaredHere = Object.entries({ ...fieldsOf(compilerOptions), files, include, exclude });
   return new Map([
     ...stringsOf(bases)
       .flatMap((specifier) => findBase(specifier, folder, root) ?? [])
       .flatMap((base) => [...optionsOf(base, root, [...extending, file])]),
-    ...own.flatMap(([name, value]) => (value === undefined ? [] : [[name, { value, folder }] as const])),
+    ...declaredHere.flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, { value, folder }] as const],
+    ),
   ]);
 }
 

@@ -18,22 +18,22 @@ import {
 } from './nodes.js';
 
 const elementsOf = (list: Node | undefined): Node[] =>
-  list?.type === T.ArrayExpression ? list.elements.filter((one) => one !== null) : [];
+  list?.type === T.ArrayExpression ? list.elements.filter((element) => element !== null) : [];
 
 /** What `emitDecoratorMetadata` has recorded under a key. */
 const metadataIn = (list: readonly Node[], key: string): Node | undefined =>
   list
-    .map((one) => argumentsOf(one, '__metadata', '__decorateMetadata'))
+    .map((decorator) => argumentsOf(decorator, '__metadata', '__decorateMetadata'))
     .find(([name]) => stringOf(name) === key)?.[1];
 
 /** Declares the class of an injected field or parameter. */
 function annotate(target: Node | undefined, recorded: Node | undefined): void {
-  // For a class that it cannot resolve, tsc writes `typeof (_a = typeof Bus !== "undefined" && Bus) ===
-  // "function" ? _a : Object`.
+  // For a class that it cannot resolve, tsc writes
+  // `typeof (_a = typeof Bus !== "undefined" && Bus) === "function" ? _a : Object`.
   let typeName = recorded;
   if (recorded?.type === T.ConditionalExpression) {
-    rewrite(recorded.test, (one) => {
-      if (one.type === T.LogicalExpression) typeName = one.right;
+    rewrite(recorded.test, (child) => {
+      if (child.type === T.LogicalExpression) typeName = child.right;
       return undefined;
     });
   }
@@ -45,9 +45,9 @@ function annotate(target: Node | undefined, recorded: Node | undefined): void {
 function decorate(owner: ClassNode, name: string | undefined, list: readonly Node[]): void {
   const members = owner.body.body;
   const named = (wanted: string): TSESTree.ClassElement | undefined =>
-    members.find((one) => 'key' in one && staticName(one.key, one.computed) === wanted);
+    members.find((member) => 'key' in member && staticName(member.key, member.computed) === wanted);
   const decorators = list
-    .filter((one) => !helperOf(one)?.startsWith('__'))
+    .filter((decorator) => !helperOf(decorator)?.startsWith('__'))
     .map((expression) => nodeAt(expression, T.Decorator, { expression }));
   if (name === undefined) {
     owner.decorators = decorators;
@@ -100,38 +100,39 @@ function applicationOf(call: TSESTree.CallExpression): Application | undefined {
   }
 }
 
+/** The variables in which a compiler keeps a list of decorators, such as `_run_dec` or `_run_decorators`. */
+const LIST_VARIABLE = /_dec(?:orators)?_?\d*$/;
+
+/** A field's initial value: tsc's third argument, or esbuild's fourth, whose second is a number. */
+function initialValueIn(call: TSESTree.CallExpression): Node {
+  const [, second, third, fourth] = call.arguments;
+  return (second?.type === T.Literal ? fourth : third) ?? identifier(call, 'undefined');
+}
+
 export function restoreDecorators(program: TSESTree.Program): void {
   const classes: ClassNode[] = [];
   const lists = new Map<string | undefined, Node>();
   const applications: (Application & { readonly start: number })[] = [];
+
+  /** Records a call that applies decorators, and gives what replaces it. */
+  function takeCall(call: TSESTree.CallExpression): Node | undefined {
+    if (helperOf(call) === '__runInitializers') return initialValueIn(call);
+    const found = applicationOf(call);
+    if (!found) return undefined;
+    applications.push({ ...found, list: lists.get(nameOf(found.list)) ?? found.list, start: call.range[0] });
+    return found.result ?? identifier(call, 'undefined');
+  }
+
   rewrite(program, (node) => {
     if (node.type === T.ClassDeclaration || node.type === T.ClassExpression) {
       classes.push(node);
-    } else if (
-      node.type === T.AssignmentExpression &&
-      /_dec(?:orators)?_?\d*$/.test(nameOf(node.left) ?? '')
-    ) {
+    } else if (node.type === T.AssignmentExpression && LIST_VARIABLE.test(nameOf(node.left) ?? '')) {
       lists.set(nameOf(node.left), node.right);
-    }
-    // The lists may be evaluated in a key: `[(_run_dec = [retry], "run")]() {}`.
-    else if (node.type === T.MethodDefinition && node.key.type === T.SequenceExpression) {
+    } else if (node.type === T.MethodDefinition && node.key.type === T.SequenceExpression) {
+      // The lists may be evaluated in a key: `[(_run_dec = [retry], "run")]() {}`.
       Object.assign(node, { key: node.key.expressions.at(-1) });
     }
-    if (node.type !== T.CallExpression) return undefined;
-    // A field's initial value is the third argument for tsc, and the fourth for esbuild, whose second is a
-    // number.
-    if (helperOf(node) === '__runInitializers') {
-      return node.arguments[node.arguments[1]?.type === T.Literal ? 3 : 2] ?? identifier(node, 'undefined');
-    }
-    const found = applicationOf(node);
-    if (found) {
-      applications.push({
-        ...found,
-        list: lists.get(nameOf(found.list)) ?? found.list,
-        start: node.range[0],
-      });
-    }
-    return found && (found.result ?? identifier(node, 'undefined'));
+    return node.type === T.CallExpression ? takeCall(node) : undefined;
   });
   for (const { list, key, start } of applications) {
     // The call is in a static block of its class, or follows the class. The classes are in the order of their

@@ -46,6 +46,11 @@ const isPlaceholder = (node: Node): boolean =>
   exportNameOf(node.left) !== undefined &&
   (isVoid(node.right) || isPlaceholder(node.right));
 
+interface Getter {
+  readonly name: string | undefined;
+  readonly getter: Node | undefined;
+}
+
 class ModuleSyntax {
   /** The names of the file's variables, in any scope. */
   readonly #taken = new Set<string | undefined>();
@@ -113,19 +118,23 @@ class ModuleSyntax {
     return names.has('exports') ? this.#modules.get(nameOf(source)) : undefined;
   }
 
+  /** The getters in `Object.defineProperty(exports, 'a', { get })` or `__export(exports, { a: () => a })`. */
+  #gettersDefinedBy(call: Node, helperArgs: readonly Node[]): Getter[] {
+    const [target, key, descriptor] = argumentsOf(call, 'defineProperty');
+    if (nameOf(target) === 'exports') return [{ name: stringOf(key), getter: propertyOf(descriptor, 'get') }];
+
+    const [table, getters] = helperArgs;
+    if (nameOf(table) !== (this.table ?? 'exports')) return [];
+    return propertiesOf(getters).map(({ key, value }) => ({ name: staticName(key, false), getter: value }));
+  }
+
   /** Records a call that exports something. False for any other node. */
   #takeExportCall(call: Node): boolean {
     const args = argumentsOf(call, '__exportStar', '__reExport', '__export', '_export');
-    const [star = this.#copiedModule(call)] = args.flatMap((one) => requiredSpecifier(one) ?? []);
+    const [star = this.#copiedModule(call)] = args.flatMap((argument) => requiredSpecifier(argument) ?? []);
     if (star !== undefined) this.#exportAll(call, star);
-    const [target, key, descriptor] = argumentsOf(call, 'defineProperty');
-    const getters =
-      nameOf(target) === 'exports'
-        ? [{ name: stringOf(key), getter: propertyOf(descriptor, 'get') }]
-        : propertiesOf(nameOf(args[0]) === (this.table ?? 'exports') ? args[1] : undefined).map((one) => ({
-            name: staticName(one.key, false),
-            getter: one.value,
-          }));
+
+    const getters = this.#gettersDefinedBy(call, args);
     for (const { name, getter } of getters) {
       const value = resultOf(getter);
       if (name !== undefined && value) this.#exports.set(name, value);
@@ -133,37 +142,33 @@ class ModuleSyntax {
     return star !== undefined || getters.length > 0;
   }
 
-  /** Records the imports and exports of a top-level statement, and gives what is left of it. */
-  #take(statement: Node): Node[] {
+  /** Records a statement such as `const bus_1 = require('./bus')`. True if an `import` replaces it. */
+  #takeRequire(statement: Node): boolean {
     const { name: declared, init } = declaredBy(statement);
     // SWC writes `const _bus = _export_star(require('./bus'), exports)`.
     const [starred] = argumentsOf(init, '__exportStar');
     const specifier = init && requiredSpecifier(starred ?? init);
-    if (specifier !== undefined) {
-      this.#modules.set(declared, specifier);
+    if (specifier === undefined) return false;
+
+    this.#modules.set(declared, specifier);
+    if (starred) this.#exportAll(statement, specifier);
+    if (declared === undefined || !MODULE_VARIABLE.test(declared) || HELPER_MODULE.test(specifier)) {
+      return false;
     }
-    if (starred && specifier !== undefined) {
-      this.#exportAll(statement, specifier);
-    }
-    if (
-      declared !== undefined &&
-      specifier !== undefined &&
-      MODULE_VARIABLE.test(declared) &&
-      !HELPER_MODULE.test(specifier)
-    ) {
-      this.#required.set(declared, specifier);
-      return [];
-    }
+    this.#required.set(declared, specifier);
+    return true;
+  }
+
+  /** Records the imports and exports of a top-level statement, and gives what is left of it. */
+  #take(statement: Node): Node[] {
+    if (this.#takeRequire(statement)) return [];
     const node = expressionOf(statement);
     if (!node) return [statement];
     // esbuild ends a file with `0 && (module.exports = { … })`.
-    if (
-      wholeExportOf(node.type === T.LogicalExpression ? node.right : node) ||
-      isPlaceholder(node) ||
-      this.#takeExportCall(node)
-    ) {
-      return [];
-    }
+    if (wholeExportOf(node.type === T.LogicalExpression ? node.right : node)) return [];
+    if (isPlaceholder(node) || this.#takeExportCall(node)) return [];
+
+    // The first `exports.name = value` declares the export.
     if (node.type !== T.AssignmentExpression) return [statement];
     const name = exportNameOf(node.left);
     if (name === undefined || this.#exports.has(name)) return [statement];
@@ -196,7 +201,9 @@ class ModuleSyntax {
 
   statements(self: string): Node[] {
     const { program } = this;
-    const body = program.body.flatMap((one) => this.#take(one)).map((one) => rewrite(one, this.#asVariable));
+    const body = program.body
+      .flatMap((statement) => this.#take(statement))
+      .map((statement) => rewrite(statement, this.#asVariable));
     const specifiers = [...this.#exports].map(([name, value]) => {
       let local = rewrite(value, this.#asVariable);
       if (local.type !== T.Identifier) {
@@ -220,10 +227,10 @@ class ModuleSyntax {
  */
 export function restoreModuleSyntax(program: TSESTree.Program, self: string): void {
   const expressions = program.body.map(expressionOf);
-  const whole = expressions.map(wholeExportOf).findLast((one) => one !== undefined);
+  const whole = expressions.map(wholeExportOf).findLast((value) => value !== undefined);
   const table = nameOf(argumentsOf(whole, '__toCommonJS')[0]);
   const isCompiled = whole
     ? table !== undefined
-    : expressions.some((one) => nameOf(argumentsOf(one, 'defineProperty')[0]) === 'exports');
+    : expressions.some((expression) => nameOf(argumentsOf(expression, 'defineProperty')[0]) === 'exports');
   if (isCompiled) Object.assign(program, { body: new ModuleSyntax(program, table).statements(self) });
 }

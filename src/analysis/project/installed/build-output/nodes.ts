@@ -45,7 +45,7 @@ export function declaredBy(statement: Node): { name?: string | undefined; init?:
 }
 
 export const propertiesOf = (node: Node | undefined): TSESTree.Property[] =>
-  node?.type === T.ObjectExpression ? node.properties.filter((one) => one.type === T.Property) : [];
+  node?.type === T.ObjectExpression ? node.properties.filter((property) => property.type === T.Property) : [];
 
 export const propertyOf = (node: Node | undefined, name: string): Node | undefined =>
   propertiesOf(node).find(({ key }) => nameOf(key) === name)?.value;
@@ -79,8 +79,9 @@ export function rewrite(node: Node, replace: Rewrite, enters?: (node: Node) => b
       field.forEach((child: unknown, index) => {
         if (isNode(child)) field[index] = rewrite(child, replace, enters);
       });
-    } else if (isNode(field) && ((key !== 'key' && key !== 'property') || fields['computed'])) {
-      fields[key] = rewrite(field, replace, enters);
+    } else if (isNode(field)) {
+      const isPropertyName = (key === 'key' || key === 'property') && !fields['computed'];
+      if (!isPropertyName) fields[key] = rewrite(field, replace, enters);
     }
   }
   return replace(node) ?? node;

@@ -31,6 +31,7 @@ function startChainWith(link: Node, name: string, value: Node): boolean {
   return true;
 }
 
+/** `a == null ? void 0 : a.b` becomes `a?.b`, and `(_a = f()) != null ? _a : b` becomes `f() ?? b`. */
 export const restoreOperator: Rewrite = (node) => {
   if (node.type !== T.ConditionalExpression) return undefined;
   const { test, consequent, alternate } = node;
