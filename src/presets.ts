@@ -15,8 +15,10 @@ function severitiesOf(severityOf: (meta: Rule['meta']) => Severity | undefined):
   );
 }
 
-const inRecommended = ({ docs }: Rule['meta']): Severity | undefined =>
-  docs?.preset !== 'recommended' ? undefined : docs.warnsInRecommended ? 'warn' : 'error';
+function inRecommended({ docs }: Rule['meta']): Severity | undefined {
+  if (docs?.preset !== 'recommended') return undefined;
+  return docs.warnsInRecommended ? 'warn' : 'error';
+}
 
 /** The rules of each preset, as each rule's own meta says. */
 export const presets = {

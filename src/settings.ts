@@ -111,9 +111,9 @@ export interface Settings {
 const checked = new WeakMap<object, Settings>();
 
 /**
- * Checks what stands below `settings['kafka-transactions']`.
+ * Validates the value of `settings['kafka-transactions']`.
  *
- * @param given - The value as the configuration has it; undefined is as good as none.
+ * @param given - The value as the configuration has it. Undefined gives the defaults.
  * @returns The settings in the form that the analysis reads.
  * @throws Error when the value is not one of {@link KafkaTransactionsSettings}: the message names the key and
  *   what is allowed.
@@ -135,7 +135,7 @@ export function settingsOf(given: unknown): Settings {
     'fingerprint',
   ]);
   if (fields['fingerprint'] !== undefined && typeof fields['fingerprint'] !== 'string') {
-    fault(`${root}.fingerprint`, fields['fingerprint'], 'the string that fingerprint() returns');
+    throwInvalid(`${root}.fingerprint`, fields['fingerprint'], 'the string that fingerprint() returns');
   }
   const errors =
     fields['errors'] === undefined ? {} : objectAt(`${root}.errors`, fields['errors'], ['classes', 'codes']);
@@ -157,8 +157,8 @@ export function settingsOf(given: unknown): Settings {
 }
 
 /**
- * Whether a call, by the names it is spelled with, is one of those functions: `failJob` is
- * `this.jobs.failJob`, too.
+ * Whether the path of a callee ends with one of `names`. The setting `failJob` matches `this.jobs.failJob()`
+ * and `this.#failJob()` too.
  */
 export function isNamed(path: readonly string[], names: readonly (readonly string[])[]): boolean {
   return names.some(
@@ -181,7 +181,9 @@ export function typeOfKind(client: ClientId, shape: ModuleShape, kind: ValueKind
   return Object.hasOwn(shape.types, name) ? shape.types[name] : undefined;
 }
 
-function fault(at: string, value: unknown, expected: string): never {
+// In the functions below, `at` is the value's path in the settings, for the message of an error.
+
+function throwInvalid(at: string, value: unknown, expected: string): never {
   throw new ConfigurationError(`${at} is ${spelled(value)}, but must be ${expected}.`);
 }
 
@@ -194,24 +196,24 @@ const oneOf = (names: readonly string[]): string => `one of ${names.join(', ')}`
 
 function objectAt(at: string, value: unknown, keys?: readonly string[]): Record<string, unknown> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    fault(at, value, keys ? `an object with the keys ${keys.join(', ')}` : 'an object');
+    throwInvalid(at, value, keys ? `an object with the keys ${keys.join(', ')}` : 'an object');
   }
   const fields = value as Record<string, unknown>;
-  const stranger = keys && Object.keys(fields).find((key) => !keys.includes(key));
-  if (keys && stranger !== undefined) {
-    throw new ConfigurationError(`${at} has the key ${stranger}, which is not ${oneOf(keys)}.`);
+  const unknownKey = keys && Object.keys(fields).find((key) => !keys.includes(key));
+  if (keys && unknownKey !== undefined) {
+    throw new ConfigurationError(`${at} has the key ${unknownKey}, which is not ${oneOf(keys)}.`);
   }
   return fields;
 }
 
 function moduleAt(at: string, key: string, value: unknown): WrapperModule {
   if (typeof value === 'string') {
-    if (!isClientModule(value)) fault(at, value, oneOf(CLIENT_MODULES));
+    if (!isClientModule(value)) throwInvalid(at, value, oneOf(CLIENT_MODULES));
     return { key, ...clientModule(value), exports: new Map() };
   }
   const fields = objectAt(at, value, ['client', 'exports']);
   const { client, exports } = fields;
-  if (!isClientModule(client)) fault(`${at}.client`, client, oneOf(CLIENT_MODULES));
+  if (!isClientModule(client)) throwInvalid(`${at}.client`, client, oneOf(CLIENT_MODULES));
   const found = clientModule(client);
   const entries = exports === undefined ? [] : Object.entries(objectAt(`${at}.exports`, exports));
   return {
@@ -250,7 +252,7 @@ function exportAt(at: string, value: unknown, client: ClientModule): ExportSetti
 function onlyKeyAt(at: string, value: unknown, keys: readonly string[]): string {
   const fields = objectAt(at, value, keys);
   const [key, ...more] = Object.keys(fields);
-  if (key === undefined || more.length > 0) fault(at, value, `an object with ${oneOf(keys)}`);
+  if (key === undefined || more.length > 0) throwInvalid(at, value, `an object with ${oneOf(keys)}`);
   return key;
 }
 
@@ -259,7 +261,7 @@ function kindAt(at: string, key: string, value: unknown, { client, shape }: Clie
   const kinds = VALUE_KINDS.filter((name) => typeOfKind(client, shape, name) !== undefined);
   if (typeof kind !== 'string' || typeOfKind(client, shape, kind) === undefined) {
     const exported = Object.entries(shape.types).flatMap(([name, type]) => (type === 'other' ? [] : [name]));
-    fault(`${at}.${key}`, kind, oneOf([...kinds, ...exported]));
+    throwInvalid(`${at}.${key}`, kind, oneOf([...kinds, ...exported]));
   }
   return value;
 }
@@ -269,7 +271,7 @@ function categoriesAt(at: string, value: unknown): ReadonlyMap<string, Category>
   return new Map(
     Object.entries(objectAt(at, value)).map(([name, category]) => {
       if (!(CATEGORIES as readonly unknown[]).includes(category)) {
-        fault(`${at}['${name}']`, category, oneOf(CATEGORIES));
+        throwInvalid(`${at}['${name}']`, category, oneOf(CATEGORIES));
       }
       return [name, category as Category];
     }),
@@ -281,15 +283,17 @@ const FUNCTION_NAME = /^[\p{L}_$][\p{L}\p{N}_$]*(\.[\p{L}_$][\p{L}\p{N}_$]*)*$/u
 function pathsAt(at: string, value: unknown): readonly (readonly string[])[] {
   if (value === undefined) return [];
   const expected = "the name of a function, such as 'failJob' or 'audit.note'";
-  if (!Array.isArray(value)) fault(at, value, `an array; each item is ${expected}`);
+  if (!Array.isArray(value)) throwInvalid(at, value, `an array; each item is ${expected}`);
   return value.map((name: unknown, index) => {
-    if (typeof name !== 'string' || !FUNCTION_NAME.test(name)) fault(`${at}[${index}]`, name, expected);
+    if (typeof name !== 'string' || !FUNCTION_NAME.test(name)) {
+      throwInvalid(`${at}[${index}]`, name, expected);
+    }
     return name.split('.');
   });
 }
 
 function booleanAt(at: string, value: unknown): boolean | undefined {
-  if (value !== undefined && typeof value !== 'boolean') fault(at, value, 'true or false');
+  if (value !== undefined && typeof value !== 'boolean') throwInvalid(at, value, 'true or false');
   return value;
 }
 

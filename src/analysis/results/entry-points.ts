@@ -8,7 +8,8 @@ import type { EntryPoint, ErrorOutcome } from '../result.js';
 import type { Run } from './runs/run-checks.js';
 import { appendTo } from '../../support/multimap.js';
 
-export function entryPointsOf({ coverage, fates, project, consumers }: Run, nodes: Nodes): EntryPoint[] {
+/** For each entry point, the distinct ways in which the errors of its operations end. */
+function outcomesOf({ fates }: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[]> {
   const outcomes = new Map<IrFunction, ErrorOutcome[]>();
   const seen = new Set<string>();
   for (const { entry, origins, ...end } of fates) {
@@ -29,6 +30,12 @@ export function entryPointsOf({ coverage, fates, project, consumers }: Run, node
       appendTo(outcomes, entry, outcome);
     }
   }
+  return outcomes;
+}
+
+export function entryPointsOf(run: Run, nodes: Nodes): EntryPoint[] {
+  const { coverage, project, consumers } = run;
+  const outcomes = outcomesOf(run, nodes);
   const consuming = new Set(consumers.values());
   const nodesOf = (functions: Iterable<IrFunction>): Set<TSESTree.Node> =>
     new Set([...functions].flatMap(({ at }) => nodes.get(at) ?? []));

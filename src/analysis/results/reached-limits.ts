@@ -64,26 +64,43 @@ function limitKeyOf({ kind, site }: Run['limits'][number]): string {
   return `${at.file} ${at.start}`;
 }
 
+/**
+ * Where the steps or states run out depends on all the code before, so such a limit is reported at its entry
+ * point. For the top level, it is reported at the first operation.
+ */
+function startOf(
+  entry: Site,
+  firstOperation: Site | undefined,
+  nodes: Nodes,
+  ast: TSESTree.Program,
+): Site | undefined {
+  const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
+  return isFunction ? entry : firstOperation;
+}
+
 /** The limits at which the execution of the file's own entry points was cut. */
 function executionLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
   const operations = transactionSitesOf(run);
-  const found = new Map<string, ReachedLimit>();
-  for (const limit of run.limits) {
-    const { kind, site, mayHideMistake, isInCaller } = limit;
-    if (isInCaller || found.has(limitKeyOf(limit))) continue;
+
+  function reportOf({ kind, site, mayHideMistake }: Run['limits'][number]): ReachedLimit | undefined {
     const entry = entrySiteOf(site);
     const firstOperation = operations.find((operation) => entrySiteOf(operation) === entry);
-    if (!mayHideMistake && !(kind === 'steps' && firstOperation)) continue;
-    // Where the steps or states run out depends on all the code before, so the entry point is reported, or
-    // else its first operation.
+    const cutsTransaction = kind === 'steps' && firstOperation !== undefined;
+    if (!mayHideMistake && !cutsTransaction) return undefined;
+
     const isOfEntry = kind === 'states' || kind === 'steps';
-    const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
-    const startOfEntry = isFunction ? entry : firstOperation;
-    const node = nodeOf(nodes, isOfEntry ? startOfEntry : site) ?? ast;
+    const node = nodeOf(nodes, isOfEntry ? startOf(entry, firstOperation, nodes, ast) : site) ?? ast;
     // What an import runs into at its top level is reported in the imported file.
-    if ((node === ast || node.type === T.ImportDeclaration) && !hasTransaction(run)) continue;
+    if ((node === ast || node.type === T.ImportDeclaration) && !hasTransaction(run)) return undefined;
     const remote = isOfEntry ? undefined : remoteLocationOf(run.project.linted.file, userSite(site).at);
-    found.set(limitKeyOf(limit), { kind, maximum: MAXIMA[kind], node, remote });
+    return { kind, maximum: MAXIMA[kind], node, remote };
+  }
+
+  const found = new Map<string, ReachedLimit>();
+  for (const limit of run.limits) {
+    if (limit.isInCaller || found.has(limitKeyOf(limit))) continue;
+    const reached = reportOf(limit);
+    if (reached) found.set(limitKeyOf(limit), reached);
   }
   return [...found.values()];
 }

@@ -18,9 +18,9 @@ export function clientEvidenceOf(
   if (isInRunner(site)) return { kind: 'runner' };
   if (assumptions.has(site.at)) return { kind: 'inferred' };
   const owners = ownersOf(producer).filter((owner) => owner.kind === 'term');
-  const wrapper = modules.find((one) => owners.some(({ shape }) => shape === wrapperShape(one)));
+  const wrapper = modules.find((module) => owners.some(({ shape }) => shape === wrapperShape(module)));
   if (wrapper) return { kind: 'setting', key: wrapper.key };
   const made = creations.get(producer) ?? owners.find(({ op, site }) => op === 'resource' && site)?.site;
   if (made) return { kind: 'created', at: userSite(made).at };
-  return { kind: modules.some((one) => one.client === client) ? 'declared-or-setting' : 'declared' };
+  return { kind: modules.some((module) => module.client === client) ? 'declared-or-setting' : 'declared' };
 }

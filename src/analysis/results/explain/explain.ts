@@ -39,22 +39,42 @@ const TEST_REASONS: readonly StopReason[] = [
   'constant-test',
 ];
 
-/** One stop for each place and reason, without those that another one accounts for. */
+const PASSING_REASONS: readonly StopReason[] = ['passed', 'producer-passed', 'handed-over'];
+
+/**
+ * Whether another stop says the same more precisely.
+ *
+ * @param passed - Those of the `recorded` stops at which something is passed to other code.
+ */
+function isRedundant(
+  { site, reason }: RecordedStop,
+  recorded: readonly RecordedStop[],
+  passed: readonly RecordedStop[],
+): boolean {
+  const isAtSameCall = (other: RecordedStop): boolean => userSite(other.site).at === userSite(site).at;
+  switch (reason) {
+    case 'unknown-code':
+    case 'answer':
+      return passed.some(isAtSameCall);
+    case 'may-exit':
+      return (
+        passed.some(isAtSameCall) ||
+        recorded.some((other) => other.reason === 'unknown-code' && isAtSameCall(other))
+      );
+    case 'held':
+      return passed.some(({ subject }) => subject === 'transaction');
+    default:
+      return false;
+  }
+}
+
+/** One stop for each place and reason, without the redundant ones. */
 function merged(recorded: readonly RecordedStop[], calleeAt: TextAt, testAt: TextAt): Stop[] {
-  const passed = recorded.filter(({ reason }) =>
-    ['passed', 'producer-passed', 'handed-over'].includes(reason),
-  );
+  const passed = recorded.filter(({ reason }) => PASSING_REASONS.includes(reason));
   const stops = new Map<string, Stop>();
-  for (const { site, reason, subject, errors = [] } of recorded) {
-    const isAtSameCall = (other: RecordedStop): boolean => userSite(other.site).at === userSite(site).at;
-    if (['unknown-code', 'answer', 'may-exit'].includes(reason) && passed.some(isAtSameCall)) continue;
-    if (
-      reason === 'may-exit' &&
-      recorded.some((other) => other.reason === 'unknown-code' && isAtSameCall(other))
-    ) {
-      continue;
-    }
-    if (reason === 'held' && passed.some((other) => other.subject === 'transaction')) continue;
+  for (const stop of recorded) {
+    if (isRedundant(stop, recorded, passed)) continue;
+    const { site, reason, subject, errors = [] } = stop;
     const { at } = userSite(site);
     const key = `${locationKey(at)} ${reason}`;
     const subjects = new Set(stops.get(key)?.subjects).add(subject);
@@ -96,10 +116,11 @@ function transactionsOf(
   const operations = [...recording.operations.values()].filter(isOfTransaction);
   const begins = new Map(operations.flatMap(({ site, begin }) => (begin ? [[site, begin] as const] : [])));
   /** A helper in another file begins a transaction of its own for each call in the analysed file. */
-  const keyOf = (site: Site, begin = begins.get(site)): string => {
+  const transactionKeyOf = (site: Site, begin = begins.get(site)): string => {
     const anchor = begin ? userSite(begin) : entrySiteOf(site);
     return `${locationKey(anchor.at)} ${nodeOf(nodes, anchor)?.range.join() ?? ''}`;
   };
+
   const paths = new Map([...recording.unknownCalls].map(([{ at }, path]) => [at, path]));
   const calleeAt = (site: Site): string | undefined => {
     const node = nodes.get(site.at);
@@ -119,26 +140,27 @@ function transactionsOf(
     const isGuessed = isUnknown && recoveryNamedBy(stop.callee?.split('.') ?? []) !== undefined;
     return isGuessed ? { ...stop, reason: 'recovery-name' } : stop;
   };
+
   const groups = new Map<string, OperationCall[]>();
-  for (const call of operations) {
-    const key = keyOf(call.site, call.begin);
-    appendTo(groups, key, call);
-  }
+  for (const call of operations) appendTo(groups, transactionKeyOf(call.site, call.begin), call);
+
   const recorded = [...recording.stops.values()];
   return [...groups].flatMap(([key, group]): ExplainedTransaction[] => {
     const first = group.find(({ table }) => table.operation === 'begin') ?? group[0];
     const calls = group.flatMap(({ site }) => site.chain.flatMap(({ at }) => nodes.get(at) ?? []));
     const node = nodeOf(nodes, first?.site) ?? calls[0];
+    // No operation of the transaction is reached through the analysed file.
     if (!first || !node) return [];
-    const reports = run.reports.filter(({ call, origin }) => keyOf(call, origin?.begin) === key);
+
+    const reports = run.reports.filter(({ call, origin }) => transactionKeyOf(call, origin?.begin) === key);
     const isLeftOpen = reports.some(({ kind }) => kind === 'left-open');
     const stops = recorded.filter(
       ({ raisedAt, begin, reason }) =>
-        keyOf(raisedAt, begin) === key && !(isLeftOpen && reason === 'outlives'),
+        transactionKeyOf(raisedAt, begin) === key && !(isLeftOpen && reason === 'outlives'),
     );
     const silenced = run.silenced.filter(
       ({ kind, call, origin }) =>
-        keyOf(call, origin?.begin) === key && !reports.some((report) => report.kind === kind),
+        transactionKeyOf(call, origin?.begin) === key && !reports.some((report) => report.kind === kind),
     );
     const dropped = droppedAmong(silenced, calleeAt);
     const entrySites = new Set(group.map(({ site }) => entrySiteOf(site)));

@@ -32,14 +32,7 @@ import { locationKey } from '../line-key.js';
 import { isSameMistake, supersedes } from '../findings/precedence.js';
 import type { Analysis, Finding, ReachedLimit } from '../../result.js';
 import type { Environment, Run } from '../runs/run-checks.js';
-import type {
-  Coverage,
-  Position,
-  TimelineStep,
-  Timeline,
-  RecordedTransaction,
-  Timelines,
-} from '../../timeline-result.js';
+import type { Coverage, Position, Timeline, RecordedTransaction, Timelines } from '../../timeline-result.js';
 import { TimelineRecorder, type TimelineNode } from './timelines.js';
 
 /** What follows the errors of one call. A `mask` in it selects some of their variants. */
@@ -69,38 +62,37 @@ const nodesUnder = (node: TimelineNode): TimelineNode[] => [node, ...node.childr
  */
 function timelinesUnder(trees: readonly TimelineNode[], positionOf: (site: Site) => Position): Timeline[] {
   const nodes = trees.flatMap(nodesUnder);
-  const keyOf = ({ steps }: TimelineNode): string =>
+  const stepsKeyOf = ({ steps }: TimelineNode): string =>
     steps.map(([kind, site]) => `${kind} ${locationKey(site.at)}`).join();
+
+  /** For each sequence of steps, the variants that end after it or go on from it, in any context. */
   const followed = new Map<string, bigint>();
   for (const node of nodes) {
-    const key = keyOf(node);
+    const key = stepsKeyOf(node);
     const ended = (followed.get(key) ?? 0n) | node.certain | node.doubtful;
     followed.set(
       key,
       node.children.reduce((mask, { reached }) => mask | reached, ended),
     );
   }
-  return nodes.flatMap((node): Timeline[] => {
+
+  const timelines: Timeline[] = [];
+  for (const node of nodes) {
     const { certain, doubtful, reached, doubt } = node;
-    const mask = certain | doubtful | (reached & ~(followed.get(keyOf(node)) ?? 0n));
-    const steps = node.steps.flatMap(([kind, site, reason]): TimelineStep[] =>
-      kind === 'throws' ? [] : [{ kind, reason, at: positionOf(site) }],
-    );
-    return mask === 0n
-      ? []
-      : [
-          {
-            steps,
-            mask,
-            uncertain: doubtful & ~certain,
-            doubt: doubt && {
-              kind: 'unseen',
-              reason: DOUBT_REASONS[doubt.reason],
-              at: positionOf(doubt.site),
-            },
-          },
-        ];
-  });
+    const wentNoFurther = reached & ~(followed.get(stepsKeyOf(node)) ?? 0n);
+    const mask = certain | doubtful | wentNoFurther;
+    if (mask === 0n) continue;
+
+    timelines.push({
+      steps: node.steps.flatMap(([kind, site, reason]) =>
+        kind === 'throws' ? [] : { kind, reason, at: positionOf(site) },
+      ),
+      mask,
+      uncertain: doubtful & ~certain,
+      doubt: doubt && { kind: 'unseen', reason: DOUBT_REASONS[doubt.reason], at: positionOf(doubt.site) },
+    });
+  }
+  return timelines;
 }
 
 const leftOpenVariants = ({ timelines }: Handling): bigint =>
@@ -123,18 +115,17 @@ class Transactions {
     this.#textOf = onceByKey((file: string) =>
       file === linted.file ? linted.text : (readSource(file) ?? ''),
     );
-    for (const call of recorder.operations) {
-      const key = siteKey(call.site);
-      appendTo(this.#calls, key, call);
-    }
+    for (const call of recorder.operations) appendTo(this.#calls, siteKey(call.site), call);
+
     const trees = new Map<Handling, TimelineNode[]>();
     for (const { origin, client, tree } of recorder.groups) {
-      const handling = origin.call
-        ? this.#handlingOf(origin.call)
-        : client &&
-          !origin.commit &&
-          this.#group('transaction', client, origin.begin, origin.site).applicationErrors;
-      if (handling && !trees.get(handling)?.push(tree)) trees.set(handling, [tree]);
+      if (origin.call) {
+        appendTo(trees, this.#handlingOf(origin.call), tree);
+      } else if (client && !origin.commit) {
+        // An error of the application itself, before the commit
+        const group = this.#group('transaction', client, origin.begin, origin.site);
+        appendTo(trees, group.applicationErrors, tree);
+      }
     }
     for (const [{ timelines }, all] of trees) timelines.push(...timelinesUnder(all, this.#positionOf));
   }
@@ -189,8 +180,10 @@ class Transactions {
   /** Attaches an open transaction to each error that leaves it open, or to the transaction itself. */
   #coverLeftOpen(begin: OperationCall, finding: Finding | undefined): void {
     const { calls, applicationErrors, withoutError } = this.#groupOf(begin);
-    const cover = ({ coverage }: Handling, mask: bigint): boolean =>
-      mask !== 0n && coverage.push({ finding, kind: 'left-open', mask }) > 0;
+    const cover = ({ coverage }: Handling, mask: bigint): boolean => {
+      if (mask !== 0n) coverage.push({ finding, kind: 'left-open', mask });
+      return mask !== 0n;
+    };
     const covered = [
       cover(applicationErrors, leftOpenVariants(applicationErrors)),
       ...[...calls.values()].map((call) =>
@@ -221,6 +214,7 @@ class Transactions {
     }
   }
 
+  /** The transactions that have a timeline, and that the analysed file leads to or has a call of. */
   get all(): RecordedTransaction<Finding>[] {
     return [...this.#groups.values()]
       .map((group) => ({
@@ -242,7 +236,7 @@ export function reportedFor(
   const node = nodeOf(nodes, site);
   const error = origin?.call && errorIdOf(nodes, origin.site, origin.call.table.operation);
   const related = reachableFrom(
-    allFindings.filter((one) => one.kind === kind && one.node === node && one.error === error),
+    allFindings.filter((other) => other.kind === kind && other.node === node && other.error === error),
     (finding) => allFindings.filter((other) => isSameMistake(other, finding) || supersedes(other, finding)),
   );
   return [...related].find((finding) => findings.includes(finding));

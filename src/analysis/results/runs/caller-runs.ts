@@ -21,28 +21,26 @@ export function callersOf(
 ): Caller[] {
   if (root === undefined) return [];
   const files = new Set(importersOf(changed.file, root));
+  // The loop also visits the files that it adds, and so finds the indirect importers.
   for (const file of files) for (const other of importersOf(file, root)) files.add(other);
   if (files.size > MAX_VERIFIED_IMPORTERS || files.has(changed.file)) return [];
   const runs = [...files].map((file) => {
     const module = loadModule(file, parser);
     return module && withinStack(() => runChecks(module, { settings, cwd, root, parser, changed }));
   });
-  if (
-    !runs.every((run) => run !== undefined) ||
-    runs.some(({ limits, droppedPaths }) => limits.length + droppedPaths.length > 0)
-  ) {
-    return [];
-  }
+  if (!runs.every((run) => run !== undefined)) return [];
+  if (runs.some(({ limits, droppedPaths }) => limits.length + droppedPaths.length > 0)) return [];
+
   return runs.map((run) => {
     const { main } = run.project.linted;
-    const called = runs
+    const calledByOthers = runs
       .filter((other) => other !== run)
       .flatMap(({ coverage }) =>
-        [...coverage.entries].flatMap(([fn, { calls }]) => [...calls].filter((one) => one !== fn)),
+        [...coverage.entries].flatMap(([fn, { calls }]) => [...calls].filter((callee) => callee !== fn)),
       );
     const functions = [...run.coverage.entries.keys()];
     const entryPoints = entryPointsOf(run, nodes).filter(
-      (_, index) => !called.some((fn) => fn === functions[index] && fn !== main),
+      (_, index) => !calledByOthers.some((fn) => fn === functions[index] && fn !== main),
     );
     return { entryPoints, kinds: new Set(run.reports.map(({ kind }) => kind)) };
   });

@@ -73,32 +73,34 @@ const resultsIn = perScope(() => onceByKey<string, Results>(() => ({})));
  */
 let cycles = 0;
 
-const keyOf = (kind: FindingKind, site: Site): string =>
+const placeKeyOf = (kind: FindingKind, site: Site): string =>
   `${kind} ${userSite(site).at.start} ${userSite(site).at.file}`;
 
 /**
  * A mistake is known by the place of its report. A wrong abort is the same mistake through whichever handler
  * a path comes to it.
  */
-function keysOf({ kind, site, offender, related }: CheckReport): string[] {
+function mistakeKeysOf({ kind, site, offender, related }: CheckReport): string[] {
   const isAbort = kind === 'abort-after-commit' && offender && related;
-  return [keyOf(kind, site), ...(isAbort ? [keyOf(kind, offender) + keyOf(kind, related)] : [])];
+  return [
+    placeKeyOf(kind, site),
+    ...(isAbort ? [placeKeyOf(kind, offender) + placeKeyOf(kind, related)] : []),
+  ];
 }
 
 function contractFrom(run: Run): Contract {
   const { project, operations, reports } = run;
-  const begins = [...operations.values()].flatMap(
-    ({ table, begin }) =>
-      (table.operation === 'commit'
-        ? begin?.chain.findLast(({ at }) => at.file === project.linted.file)?.at.start
-        : undefined) ?? [],
-  );
+  const begins = [...operations.values()]
+    .filter(({ table }) => table.operation === 'commit')
+    .flatMap(
+      ({ begin }) => begin?.chain.findLast(({ at }) => at.file === project.linted.file)?.at.start ?? [],
+    );
   return {
     hasTransaction: hasTransaction(run),
     isSelfContained: run.wiringFiles.length === 0 && !needsWiring(run),
     obligations: obligationsIn(run),
     transactions: new Set(begins),
-    mistakes: new Set(reports.flatMap(keysOf)),
+    mistakes: new Set(reports.flatMap(mistakeKeysOf)),
     unknownSettings: new Set(Array.from(run.unknownSettings.keys(), ({ start }) => start)),
     settingMistakes: reports.flatMap(({ kind, detail, client, quoted = {}, site: { at } }) =>
       kind === 'invalid-producer'
@@ -108,6 +110,7 @@ function contractFrom(run: Run): Contract {
   };
 }
 
+/** Undefined if imports are not followed, or if an import cycle has led back to the module's own run. */
 export function contractOf(
   module: IrModule,
   { settings, cwd, root, parser }: AnalysisScope,
@@ -204,7 +207,7 @@ export function isInherited(report: CheckReport, project: Project, environment: 
   return [...new Set([site.at.file, ...after.reverse()])].some((file) => {
     const module = project.isInstalled(file) ? undefined : project.moduleOf(file);
     const contract = module && module !== project.linted ? contractOf(module, environment) : undefined;
-    return keysOf(report).some((key) => contract?.mistakes.has(key));
+    return mistakeKeysOf(report).some((key) => contract?.mistakes.has(key));
   });
 }
 
@@ -225,14 +228,17 @@ export function sharedRun(module: IrModule, text: string, environment: Environme
     isInProject(environment) &&
     readSource(module.file) === text;
   if (!isShared) return runInProject(module, text, environment);
+
   const known = resultsIn(environment)(module.file);
+  // Caches the module, so that its importers need not parse it again.
   loadModule(module.file, environment.parser, module);
-  const run =
-    known.run &&
-    !(timelines && known.run.demand?.isNeeded) &&
-    haveSameLocations(known.run.project.linted, module)
-      ? known.run
-      : runInProject(module, text, environment);
+  const isReusable = (earlier: Run): boolean => {
+    // The map shows harmless callers too, which a run with a demand has skipped.
+    if (timelines && earlier.demand?.isNeeded) return false;
+    return haveSameLocations(earlier.project.linted, module);
+  };
+  const run = known.run && isReusable(known.run) ? known.run : runInProject(module, text, environment);
+
   known.run = undefined;
   known.contract ??= contractFrom(run);
   if (!timelines) known.footprint ??= footprintOf(run);
@@ -302,7 +308,8 @@ export function runWithContracts(module: IrModule, environment: Environment, ext
 }
 
 /**
- * The same, and if need be with what its importers hand to it, unless the environment has the wiring already.
+ * Like {@link runWithContracts}. If that run needs the values that its importers pass, the module runs again
+ * with them, unless the environment names the wiring files already.
  */
 export function runInProject(module: IrModule, text: string, given: Environment): Run {
   const subject = { file: module.file, text, lower: () => module };
@@ -311,6 +318,7 @@ export function runInProject(module: IrModule, text: string, given: Environment)
   const environment = { ...given, demand: isFiltered ? demandOf(subject, publishersIn(given)) : undefined };
   const first = runWithContracts(module, environment);
   if (environment.wiringFiles || !isInProject(environment) || !needsWiring(first)) return first;
+
   const wiringFiles = wiringOf(subject, environment);
   if (wiringFiles.length === 0) return first;
   const wired = runWithContracts(module, { ...environment, wiringFiles });

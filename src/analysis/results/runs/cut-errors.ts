@@ -24,10 +24,12 @@ export function cutErrors({ interpreter, fates }: CheckContext): Observer {
       // Any later error is that of the abort which cleans up.
       const [error] = errors;
       if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
+      // The path may have told other code of the failure.
       if (error.origins.some((origin) => fates.failureSignalOf(origin))) return;
       for (const at of operationsOf(error)) cuts.set(at, { site, entry: interpreter.coverage.current });
     },
     operation({ state, operation }) {
+      // An abort only cleans up, so it shows what follows an error only if that is an abort's.
       follow(state.errors.filter(({ table }) => operation !== 'abort' || table?.operation === 'abort'));
     },
     exit({ state }) {

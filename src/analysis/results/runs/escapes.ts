@@ -4,7 +4,7 @@ import { userSite } from '../../checks/queries/places.js';
 import { isOfTransaction } from '../../domain/errors.js';
 import { contentsOf } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';
-import { isActive } from '../../domain/sessions.js';
+import { isActive, type Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { isFunction, libraryNameOf, nameIn, ownersOf, type Value } from '../../domain/values.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
@@ -31,7 +31,7 @@ const getsTransaction = (interpreter: Interpreter, { state, args }: Invocation, 
         ),
   );
 
-/** The function behind a value, or behind its structural value. */
+/** The function behind a closure, a bound function, or a term that names one by its file and offset. */
 function functionOf(interpreter: Interpreter, value: Value): IrFunction | undefined {
   if (value.kind === 'bound') return functionOf(interpreter, value.target);
   if (value.kind === 'closure') return value.fn;
@@ -58,22 +58,28 @@ function wrappedBy(
   }
   // `createServer(handler).listen(port)` gets none of the handler's errors.
   if (SERVER_METHODS.includes(code.path.at(-1) ?? '')) return undefined;
+
   const given = args.flatMap((arg) => functionOf(interpreter, arg) ?? []);
+  // The arguments with which the callee's object was made: `publish` in `new Breaker(publish)`
   const held =
     given.length > 0
       ? []
       : ownersOf(callee).flatMap((owner) => (owner.kind === 'term' ? owner.args.slice(1) : []));
   const wrapped = [
     ...given.filter(({ parameters }) => parameters.length === 0),
-    ...held.flatMap((one) => functionOf(interpreter, one) ?? []),
+    ...held.flatMap((value) => functionOf(interpreter, value) ?? []),
   ].find((fn) => interpreter.project.isTransacting(fn));
+  if (!wrapped || code.isAwaited) return wrapped;
+  if (code.isDiscarded) return undefined;
+
   const { fn } = frame.closure;
-  return wrapped &&
-    (code.isAwaited ||
-      (!code.isDiscarded && (fn.names.has('catch') || isFunction(args[0]) || isCallersOutcome(code, fn))))
-    ? wrapped
-    : undefined;
+  const mayUseOutcome = fn.names.has('catch') || isFunction(args[0]) || isCallersOutcome(code, fn);
+  return mayUseOutcome ? wrapped : undefined;
 }
+
+/** Whether an unknown call during a transaction may do some of its work, although it is not given it. */
+const mayWorkInTransaction = (callee: Value, { state, code }: Invocation): boolean =>
+  libraryNameOf(callee) === undefined && state.errors.length === 0 && code?.isAwaited !== false;
 
 export const recordEscapes = ({ interpreter }: CheckContext, escapes: Map<Site, Escape>): Observer => {
   /**
@@ -87,6 +93,47 @@ export const recordEscapes = ({ interpreter }: CheckContext, escapes: Map<Site, 
       if (escape) escapes.set(site, escape);
     }
   };
+
+  function escapeAt(
+    callee: Value,
+    { site, code }: Invocation,
+    begin: Site | undefined,
+  ): Omit<Escape, 'isPassed'> {
+    const library = libraryNameOf(callee);
+    return {
+      at: userSite(site).at,
+      begin: begin && lineKeyOf(userSite(begin).at),
+      callee: isModelCode(site.at) || isCallResult(callee) ? undefined : code?.path.at(-1),
+      specifier: library?.split(':').at(-2) ?? nameIn(ownersOf(callee).at(-1), 'import'),
+      wrapped: undefined,
+      isFromCaller: interpreter.entry?.kind === 'exported' && library === undefined,
+    };
+  }
+
+  function noteCallInTransaction(callee: Value, call: Invocation, { begin, handle }: Session): void {
+    // The call was followed in an earlier iteration, which has left its transaction open.
+    if (begin?.chain.includes(call.site)) return;
+    const isPassed = getsTransaction(interpreter, call, handle);
+    if (!isPassed && !mayWorkInTransaction(callee, call)) return;
+
+    const escape = { ...escapeAt(callee, call, begin), isPassed };
+    const data = call.args.filter((arg) => !isFunction(arg));
+    const isOnlyInCallbacks = isPassed && !getsTransaction(interpreter, { ...call, args: data }, handle);
+    if (isOnlyInCallbacks) unconfirmed.set(call.site, escape);
+    else escapes.set(call.site, escape);
+  }
+
+  function noteCallOutsideTransaction(callee: Value, call: Invocation): void {
+    const wrapped = wrappedBy(interpreter, callee, call)?.at;
+    if (!wrapped) return;
+    escapes.set(call.site, {
+      ...escapeAt(callee, call, undefined),
+      isPassed: true,
+      wrapped,
+      isFromCaller: false,
+    });
+  }
+
   return {
     operation({ call, site }) {
       if (isOfTransaction(call)) confirm(site);
@@ -99,32 +146,10 @@ export const recordEscapes = ({ interpreter }: CheckContext, escapes: Map<Site, 
       }
     },
     calledUnknown(callee, call, isWrapper) {
-      const { state, site, code } = call;
-      if (escapes.has(site) || (callee.kind === 'closure' && !callee.fn.isGenerator)) return;
-      const session = state.sessions.find(isActive);
-      // The call was followed in an earlier iteration, which has left its transaction open.
-      if (session?.begin?.chain.includes(site)) return;
-      const wrapped = session || isWrapper ? undefined : wrappedBy(interpreter, callee, call);
-      const isPassed = session ? getsTransaction(interpreter, call, session.handle) : wrapped !== undefined;
-      const library = libraryNameOf(callee);
-      const mayBeWork =
-        session && library === undefined && state.errors.length === 0 && code?.isAwaited !== false;
-      if (!isPassed && !mayBeWork) return;
-      const escape: Escape = {
-        at: userSite(site).at,
-        begin: session?.begin && lineKeyOf(userSite(session.begin).at),
-        callee: isModelCode(site.at) || isCallResult(callee) ? undefined : code?.path.at(-1),
-        specifier: library?.split(':').at(-2) ?? nameIn(ownersOf(callee).at(-1), 'import'),
-        isPassed,
-        wrapped: wrapped?.at,
-        isFromCaller: interpreter.entry?.kind === 'exported' && library === undefined && !wrapped,
-      };
-      const data = call.args.filter((arg) => !isFunction(arg));
-      if (session && isPassed && !getsTransaction(interpreter, { ...call, args: data }, session.handle)) {
-        unconfirmed.set(site, escape);
-      } else {
-        escapes.set(site, escape);
-      }
+      if (escapes.has(call.site) || (callee.kind === 'closure' && !callee.fn.isGenerator)) return;
+      const session = call.state.sessions.find(isActive);
+      if (session) noteCallInTransaction(callee, call, session);
+      else if (!isWrapper) noteCallOutsideTransaction(callee, call);
     },
   };
 };

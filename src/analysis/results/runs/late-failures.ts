@@ -19,7 +19,8 @@ export function lateFailures({ interpreter }: CheckContext): Observer {
       if (value.kind === 'term') noteUnhandled(state, position);
     },
     exit({ state, kind }) {
-      for (const { site, commit } of kind === 'throw' ? state.errors.flatMap(({ origins }) => origins) : []) {
+      if (kind !== 'throw') return;
+      for (const { site, commit } of state.errors.flatMap(({ origins }) => origins)) {
         if (commit) interpreter.coverage.failedLate(site);
       }
     },

@@ -33,6 +33,7 @@ export function recordLostErrors({ interpreter }: CheckContext, escapes: Map<Sit
         isFromCaller: false,
         losesError: true,
       };
+      // `rest` stands for spread arguments, as in `producer.commitTransaction(...args)`.
       if (callback === invocation.rest) escapes.set(site, escape);
       else possibleEscapes.set(site, { callback, escape });
     },

@@ -36,6 +36,7 @@ export function recordContexts(
       if (state.errors.length === 0) {
         locked.set(site, locked.get(site) === true || isQueued || (state.marks & MAY_HOLD_LOCK) !== 0);
       }
+      // `locked` has no entry for an operation that is reached only after an error.
       const mayBeSerialised = locked.get(site) ?? true;
       contexts.set(site, { entry, mayBeSerialised, connectsOwner: connecting.has(entry) });
     },

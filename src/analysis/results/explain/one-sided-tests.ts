@@ -1,0 +1,49 @@
+/* Finds the tests at which all errors take the same side, so that the other side is never analysed. */
+import { appendTo } from '../../../support/multimap.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { Flag, hasFlag } from '../../domain/values.js';
+import type { Interpreter } from '../../engine/interpreter.js';
+import type { Observer } from '../../kafka/events.js';
+import { isModelCode } from '../../project/project.js';
+
+/** Returns an observer that calls `note` for each error at such a test, once all paths have run. */
+export function oneSidedTests(
+  interpreter: Interpreter,
+  note: (origin: ErrorOrigin, test: Site, reason: 'one-sided' | 'constant-test') => void,
+): Required<Pick<Observer, 'tested' | 'branched' | 'finish'>> {
+  /** The error origins that reach each branch on an error. */
+  const errorTests = new Map<Site, ErrorOrigin[]>();
+  /** The error origins that reach each comparison of constant numbers, such as `attempt >= 1`. */
+  const constantTests = new Map<Site, ErrorOrigin[]>();
+
+  const isOneSided = ({ at }: Site): boolean =>
+    interpreter.coverage.sides.get(at)?.some(({ size }) => size === 0) === true;
+
+  return {
+    tested(state, { taint }, site, isBranch) {
+      if (!isBranch) return;
+      for (const { bit, table, origins } of state.errors) {
+        if (table && bit & taint) for (const origin of origins) appendTo(errorTests, site, origin);
+      }
+    },
+    branched({ errors }, test, { at }, site) {
+      if (test.kind !== 'constant' || !hasFlag(test, Flag.Numeric) || isModelCode(at)) return;
+      for (const { table, origins } of errors) {
+        if (table) for (const origin of origins) appendTo(constantTests, site, origin);
+      }
+    },
+    finish() {
+      for (const [site, origins] of errorTests) {
+        if (isModelCode(site.at) || !isOneSided(site)) continue;
+        // `if (error)` in a callback takes its other side without an error.
+        if (interpreter.coverage.successPathBranches.has(site.at)) continue;
+        for (const origin of origins) note(origin, site, 'one-sided');
+      }
+      for (const [site, origins] of constantTests) {
+        if (!isOneSided(site) || errorTests.has(site)) continue;
+        for (const origin of origins) note(origin, site, 'constant-test');
+      }
+    },
+  };
+}
