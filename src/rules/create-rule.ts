@@ -5,21 +5,18 @@ import type { FindingKind } from '../analysis/checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor, type Description, type Offer } from '../fixes/offers.js';
-import type { Category } from '../taxonomy/index.js';
 import {
-  filledIn,
   joined,
   placeholdersIn,
   recordDiagnostic,
   templatesOf,
-  textsOf,
-  wordingWith,
   type Wording,
 } from './messages/diagnostics.js';
 import { descriptionText, titleData } from './messages/fix-descriptions.js';
-import { findingRelativeTo, withFileNamesOnly } from './messages/relative-places.js';
-import { exampleOf, wordsOf } from './messages/wording.js';
-import { remediesOf, type Advice, type Remedy } from './messages/remedies.js';
+import { fullMessageOf, REMOTE, type FullMessage, type Message } from './messages/full-message.js';
+import { findingRelativeTo } from './messages/relative-places.js';
+import { exampleOf } from './messages/wording.js';
+import { remediesOf, type Remedy } from './messages/remedies.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {
@@ -49,28 +46,6 @@ export const PRECEDENCE_OPTION: Pick<Rule['meta'], 'schema' | 'defaultOptions'> 
   ],
   defaultOptions: [{ takePrecedence: false }],
 };
-
-/** The message of a finding whose cause is in another file. */
-const REMOTE = '{{message}} (cause: {{file}}:{{line}})';
-
-/** An editor or a CI log shows a message as one line. */
-export const MAX_MESSAGE_LENGTH = 400;
-
-/** A finding in a rule's words. */
-export interface Message<MessageIds extends string> {
-  readonly messageId: MessageIds;
-  /** The categories from which `{{error}}` takes its example, if the finding has such an error. */
-  readonly about?: readonly Category[] | undefined;
-  /** Placeholders beside those of {@link wordsOf}, or in their place. */
-  readonly data?: Readonly<Record<string, Advice>>;
-}
-
-/** A finding's texts, and the id and data from which ESLint builds `message`. */
-interface FullMessage extends Wording {
-  readonly message: string;
-  readonly messageId: string;
-  readonly data: Readonly<Record<string, string>>;
-}
 
 /** A rule's own part: which findings it takes, and what it says of each. */
 export interface RuleParts<
@@ -118,19 +93,8 @@ export function createRule<
 >({ name, meta, messages, fixes, kinds, message, candidates }: RuleParts<MessageIds, Kind, FixIds>): Rule {
   const templates: Record<string, string> = { ...templatesOf(messages), ...fixes, remote: REMOTE };
   const ruleMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
-  const wordedMessageOf = (finding: Finding): FullMessage => {
-    const { messageId, about, data: ruleWords } = ruleMessageOf(finding);
-    const words = { ...wordsOf(finding, about), ...ruleWords };
-    const wording = wordingWith(messages[messageId], words);
-    const data = textsOf(words);
-    if (!finding.remote) return { ...wording, message: joined(wording), messageId, data };
-    const remote = { message: joined(wording), file: finding.remote.file, line: String(finding.remote.line) };
-    return { ...wording, message: filledIn(REMOTE, remote), messageId: 'remote', data: remote };
-  };
-  const messageOf = (finding: Finding): FullMessage => {
-    const worded = wordedMessageOf(finding);
-    return worded.message.length <= MAX_MESSAGE_LENGTH ? worded : wordedMessageOf(withFileNamesOnly(finding));
-  };
+  const messageOf = (finding: Finding): FullMessage =>
+    fullMessageOf({ messages, choose: ruleMessageOf }, finding);
   const offered = new WeakMap<Finding, Offer<FixIds>>();
   // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file.
   return {
@@ -170,6 +134,8 @@ export function createRule<
               finding: described,
               ...texts,
               relativeTo: (folder) => messageOf(findingRelativeTo(folder, described)),
+              inTimer: (folder) =>
+                messageOf({ ...findingRelativeTo(folder, described), timerOverlap: 'ticks' }),
             });
             context.report({
               loc,

@@ -11,7 +11,7 @@ import { canResumeAbort } from '../clients/derived-facts.js';
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { recoveryAfterAbort } from './messages/recovery-advice.js';
+import { recoveryAfterAbort, servesConsumer } from './messages/recovery-advice.js';
 import { ifResumable } from './messages/wording.js';
 import { advice, type Advice } from './messages/remedies.js';
 
@@ -47,7 +47,9 @@ function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' 
 /** The sentence that follows the first step, unless the code recovers already. */
 function thenRecover(finding: Finding): Advice {
   if (finding.isRecovered) return '';
-  const orByCaller = finding.mayBeRecoveredByCaller ? ' A caller may do that instead.' : '';
+  // A consumer is told to exit, and no step follows that.
+  const isLeftToCaller = finding.mayBeRecoveredByCaller && !servesConsumer(finding);
+  const orByCaller = isLeftToCaller ? ' A caller may do that instead.' : '';
   return advice` ${recoveryAfterAbort(finding)}${orByCaller}`;
 }
 

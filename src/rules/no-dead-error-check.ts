@@ -6,7 +6,8 @@
 import type { Finding } from '../analysis/result.js';
 import { liveTest, type Advised } from '../fixes/rules/no-dead-error-check.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
-import { createRule, type Message } from './create-rule.js';
+import { createRule } from './create-rule.js';
+import type { Message } from './messages/full-message.js';
 import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './messages/dead-check-advice.js';
 import { adviceText } from './messages/remedies.js';
 

@@ -4,7 +4,7 @@
  */
 import { Linter } from 'eslint';
 import { afterAll, beforeEach, expect } from 'vitest';
-import { MAX_MESSAGE_LENGTH } from '../../src/rules/create-rule.js';
+import { MAX_MESSAGE_LENGTH } from '../../src/rules/messages/full-message.js';
 
 /** The RuleTester names a rule after its suite, as in `fixes of no-unguarded-abort`. */
 const RULE_NAME = /(?:no|require|valid)-[\w-]+/;

@@ -256,3 +256,27 @@ describe('a message that names another file', () => {
     );
   });
 });
+
+it('leaves out the category of the error, and no step, if a message is still too long', async () => {
+  const helper = 'order-events-transaction-helpers.js';
+  const { reports } = await checked(
+    project({
+      [helper]: 'export const end = (tx) => tx.commit();',
+      'publish.js': `import { end } from './${helper}'; ${confluent(`
+        export async function publish(record) {
+          const tx = await producer.transaction();
+          try {
+            await tx.send(record);
+            await end(tx);
+          } catch (error) {
+            await tx.abort();
+            throw error;
+          }
+        }`)}`,
+    }),
+  );
+
+  expect(reports.find(({ rule }) => rule === 'no-abort-after-commit')?.message).toBe(
+    `The commit at ${helper}:1 may have succeeded despite ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. ${ALWAYS} ${replace('disconnect')}`,
+  );
+});

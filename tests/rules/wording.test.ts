@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../src/analysis/result.js';
 import { profileOf, profiles, type ClientId } from '../../src/clients/index.js';
-import { MAX_MESSAGE_LENGTH } from '../../src/rules/create-rule.js';
+import { MAX_MESSAGE_LENGTH } from '../../src/rules/messages/full-message.js';
 import { rules } from '../../src/rules/index.js';
 import { errorPhrase } from '../../src/rules/messages/wording.js';
 import type { Category, Operation, RowId } from '../../src/taxonomy/index.js';

@@ -12,7 +12,6 @@ import { RECIPE_CLIENTS, recipesOf, type RecipeClient, type RecipeName } from '.
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
-import { DO_NOT_RESEND, LEAVE_TO_NEXT_RUN } from '../../rules/messages/wording.js';
 import type { RecipePointer, Report } from './result.js';
 
 const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
@@ -55,7 +54,7 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
  */
 function clientAmong(possible: readonly RecipeClient[], { path }: SourceFile): RecipeClient | undefined {
   const clients =
-    possible.length > 1 ? clientsAt(dirname(path)).filter((one) => possible.includes(one)) : possible;
+    possible.length > 1 ? clientsAt(dirname(path)).filter((client) => possible.includes(client)) : possible;
   return clients.length === 1 ? clients[0] : undefined;
 }
 
@@ -94,11 +93,13 @@ export function recipePointer(
   };
 }
 
+/** @param textsInTimer - The finding's texts if a timer runs its transaction. */
 export function recipePointerFor(
   finding: Finding,
   remedies: readonly Remedy[],
   file: SourceFile,
   invocation: string,
+  textsInTimer: Pick<Report, 'message' | 'problem' | 'help'> | undefined,
 ): RecipePointer | undefined {
   const recipe = recipeFor(finding, remedies);
   const pointerTo = (name: RecipeName): RecipePointer | undefined =>
@@ -106,7 +107,7 @@ export function recipePointerFor(
   const pointer = recipe && pointerTo(recipe);
   if (!pointer || !isQueueing(recipe)) return pointer;
   const outbox = recipe === 'publisher' ? pointerTo('outbox') : undefined;
-  return { ...pointer, queued: { commits: finding.commits(), forTimer: outbox } };
+  return { ...pointer, queued: { commits: finding.commits(), forTimer: { ...outbox, ...textsInTimer } } };
 }
 
 /**
@@ -130,11 +131,5 @@ export function withAdviceForTimers({ queued, ...report }: Report, footprints: r
   delete report.recipe;
   delete report.recipeCommand;
   delete report.recipeIsAlternative;
-  if (recipe === undefined) return report;
-  return {
-    ...report,
-    ...queued.forTimer,
-    message: report.message.replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
-    help: report.help.replace(DO_NOT_RESEND, LEAVE_TO_NEXT_RUN),
-  };
+  return recipe === 'outbox' ? { ...report, ...queued.forTimer } : report;
 }

@@ -3,7 +3,7 @@ import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
 import type { Description } from '../../fixes/offers.js';
 import type { Rule } from '../../rules/create-rule.js';
-import { diagnosticOf } from '../../rules/messages/diagnostics.js';
+import { diagnosticOf, type Diagnostic } from '../../rules/messages/diagnostics.js';
 import { placeRelativeTo } from '../../rules/messages/relative-places.js';
 import { adviceText, remediesOf } from '../../rules/messages/remedies.js';
 import { rules, type RuleName } from '../../rules/index.js';
@@ -25,6 +25,14 @@ function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }:
   });
 }
 
+function textsInTimer(
+  diagnostic: Diagnostic | undefined,
+  cwd: string,
+): Pick<Report, 'message' | 'problem' | 'help'> | undefined {
+  const texts = diagnostic?.inTimer?.(cwd);
+  return texts && { message: texts.message, problem: texts.problem, help: adviceText(texts.help) };
+}
+
 /** @param invocation - The start of the command that prints a recipe. */
 export function reportOf(
   message: Linter.LintMessage,
@@ -35,15 +43,21 @@ export function reportOf(
   const { line, column, endLine = line, endColumn = column, fix, suggestions = [] } = message;
   const rule = nameInId(message.ruleId);
   // A comment that names an unknown rule is reported under that name.
-  const own = Object.hasOwn(rules, rule) ? rules[rule as RuleName] : undefined;
+  const definition = Object.hasOwn(rules, rule) ? rules[rule as RuleName] : undefined;
   const diagnostic = diagnosticOf(linted.sourceCode, {
     rule,
     start: { line, column: column - 1 },
     message: message.message,
   });
-  const finding = own && diagnostic?.finding;
-  const { description, suggest = [], refusal, hasNoKnownFix } = (finding && own.offerFor?.(finding)) ?? {};
-  const textOf = (offered?: Description<string>): string | undefined => offered && own?.fixText?.(offered);
+  const finding = definition && diagnostic?.finding;
+  const {
+    description,
+    suggest = [],
+    refusal,
+    hasNoKnownFix,
+  } = (finding && definition.offerFor?.(finding)) ?? {};
+  const textOf = (offered?: Description<string>): string | undefined =>
+    offered && definition?.fixText?.(offered);
   const cwd = realPathOf(file.configuration.cwd);
   const texts = diagnostic?.relativeTo?.(cwd) ?? diagnostic;
   const cause = placeRelativeTo(cwd, finding?.remote);
@@ -63,8 +77,8 @@ export function reportOf(
     help: adviceText(help),
     ...(cause && { cause: `${cause.file}:${cause.line}` }),
     source: linted.sourceCode.lines[line - 1] ?? '',
-    trace: finding ? traceOf(own, finding, file, linted) : [],
-    ...(finding && recipePointerFor(finding, remedies, file, invocation)),
+    trace: finding ? traceOf(definition, finding, file, linted) : [],
+    ...(finding && recipePointerFor(finding, remedies, file, invocation, textsInTimer(diagnostic, cwd))),
     ...(finding?.isInConsumer && remedies.includes('exit') && { exitingConsumer: finding.client }),
     ...(recreate && { recreate }),
     ...(fix && { fix: { ...fix, description: textOf(description) ?? '' } }),

@@ -26,8 +26,11 @@ export interface RecipePointer {
   readonly recipeCommand: string;
   /** If a consumer is told to exit, its client. Not printed. */
   readonly exitingConsumer?: ClientId;
-  /** The commits that the recipe would put in a queue, and the recipe for a timer instead. Not printed. */
-  readonly queued?: { readonly commits: readonly string[]; readonly forTimer: RecipePointer | undefined };
+  /** The commits that the recipe would put in a queue, and the advice for a timer instead. Not printed. */
+  readonly queued?: {
+    readonly commits: readonly string[];
+    readonly forTimer: Partial<RecipePointer & Pick<Report, 'message' | 'problem' | 'help'>>;
+  };
   /** The recipe solves the problem in another way than the help does. The terminal leaves it out. */
   readonly recipeIsAlternative?: true;
 }

@@ -22,6 +22,8 @@ export interface Diagnostic extends Wording {
   readonly finding?: Finding;
   /** The same texts, with the paths of other files relative to a folder. */
   readonly relativeTo?: (folder: string) => Wording & { readonly message: string };
+  /** The same, for a transaction that turns out to be run by a timer in another file. */
+  readonly inTimer?: (folder: string) => Wording & { readonly message: string };
 }
 
 type Data = Readonly<Record<string, Advice | undefined>>;

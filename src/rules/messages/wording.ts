@@ -98,7 +98,7 @@ const lineTextOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): st
   remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
 /** What to do with the records of a commit that may have succeeded. */
-export const DO_NOT_RESEND = 'do not resend the records';
+const DO_NOT_RESEND = 'do not resend the records';
 
 /** The same for a timer, whose next run reads the unsent records again. */
 export const LEAVE_TO_NEXT_RUN = 'leave the records to the next run (readers must skip duplicates)';
