@@ -98,6 +98,7 @@ export default defineConfig(
         'error',
         { name: '@typescript-eslint/utils', allowTypeImports: true, message: 'Use syntax/estree.ts.' },
       ],
+      'no-nested-ternary': 'error',
       'import-x/no-cycle': ['error', { ignoreExternal: true }],
       'import-x/no-restricted-paths': ['error', { basePath: import.meta.dirname, zones }],
     },
