@@ -11,6 +11,7 @@ import { clientsAt } from '../client-choice.js';
 import { RECIPE_CLIENTS, recipesOf, type RecipeClient, type RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
+import { servesConsumer } from '../../rules/messages/recovery-advice.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
 import type { RecipePointer, Report } from './result.js';
 
@@ -35,17 +36,24 @@ const agreesWith = (recipe: RecipeName, remedies: readonly Remedy[]): boolean =>
 /** These recipes queue their calls, so each tick of a timer would queue the same unsent rows again. */
 const isQueueing = (recipe: RecipeName | undefined): boolean => recipe === 'publisher' || recipe === 'retry';
 
+/** A timer needs the outbox relay in place of a queue. The relay keeps only its own ticks from overlapping. */
+function recipeForTimer(recipe: RecipeName | undefined, { timerOverlap }: Finding): RecipeName | undefined {
+  const canBeRelay = recipe === 'outbox' || recipe === 'publisher';
+  if (canBeRelay && timerOverlap === 'ticks') return 'outbox';
+  return recipe === 'outbox' || isQueueing(recipe) ? undefined : recipe;
+}
+
 function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | undefined {
-  const { isInConsumer, startsConsumer, hasRunner, producerOwner } = finding;
-  if (hasRunner || producerOwner !== undefined) return undefined;
-  const recipe = valueFor(DESCRIPTORS[finding.kind].recipe, finding);
-  if (isInConsumer || startsConsumer) return recipe || remedies.includes('exit') ? 'consumer' : undefined;
-  const fits = recipe !== undefined && agreesWith(recipe, remedies);
-  const chosen = !fits && remedies.includes('recreate') ? 'publisher' : recipe;
-  // The relay keeps only its own ticks apart.
-  if (chosen === 'outbox') return finding.timerOverlap === 'ticks' ? chosen : undefined;
-  if (chosen === 'publisher' && finding.timerOverlap === 'ticks') return 'outbox';
-  return finding.timerOverlap && isQueueing(chosen) ? undefined : chosen;
+  // The recipes create the producer, which is the job of the runner or the package here.
+  if (finding.hasRunner || finding.producerOwner !== undefined) return undefined;
+
+  const usual = valueFor(DESCRIPTORS[finding.kind].recipe, finding);
+  if (servesConsumer(finding)) return usual || remedies.includes('exit') ? 'consumer' : undefined;
+
+  const showsHelp = usual !== undefined && agreesWith(usual, remedies);
+  const recipe = !showsHelp && remedies.includes('recreate') ? 'publisher' : usual;
+  if (finding.timerOverlap) return recipeForTimer(recipe, finding);
+  return recipe === 'outbox' ? undefined : recipe;
 }
 
 /**

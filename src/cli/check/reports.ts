@@ -33,6 +33,28 @@ function textsInTimer(
   return texts && { message: texts.message, problem: texts.problem, help: adviceText(texts.help) };
 }
 
+/** ESLint's fix and suggestions, with the whole descriptions and the tiers that its message lacks. */
+function fixFieldsOf(
+  { fix, suggestions = [] }: Linter.LintMessage,
+  rule: Rule | undefined,
+  finding: Finding | undefined,
+): Pick<Report, 'fix' | 'suggestions' | 'noFixReason' | 'hasNoKnownFix'> {
+  const offer = finding && rule?.offerFor?.(finding);
+  const { description, suggest = [], refusal, hasNoKnownFix } = offer ?? {};
+  const textOf = (offered?: Description<string>): string | undefined => offered && rule?.fixText?.(offered);
+
+  return {
+    ...(fix && { fix: { ...fix, description: textOf(description) ?? '' } }),
+    suggestions: suggestions.map((suggestion, index) => ({
+      description: textOf(suggest[index]?.description) ?? suggestion.desc,
+      tier: suggest[index]?.tier === 'editor' ? 'partial' : 'complete',
+      ...suggestion.fix,
+    })),
+    ...(refusal !== undefined && { noFixReason: refusal }),
+    ...(hasNoKnownFix && { hasNoKnownFix }),
+  };
+}
+
 /** @param invocation - The start of the command that prints a recipe. */
 export function reportOf(
   message: Linter.LintMessage,
@@ -40,7 +62,7 @@ export function reportOf(
   linted: LintedFile,
   invocation: string,
 ): Report {
-  const { line, column, endLine = line, endColumn = column, fix, suggestions = [] } = message;
+  const { line, column, endLine = line, endColumn = column } = message;
   const rule = nameInId(message.ruleId);
   // A comment that names an unknown rule is reported under that name.
   const definition = Object.hasOwn(rules, rule) ? rules[rule as RuleName] : undefined;
@@ -50,14 +72,7 @@ export function reportOf(
     message: message.message,
   });
   const finding = definition && diagnostic?.finding;
-  const {
-    description,
-    suggest = [],
-    refusal,
-    hasNoKnownFix,
-  } = (finding && definition.offerFor?.(finding)) ?? {};
-  const textOf = (offered?: Description<string>): string | undefined =>
-    offered && definition?.fixText?.(offered);
+
   const cwd = realPathOf(file.configuration.cwd);
   const texts = diagnostic?.relativeTo?.(cwd) ?? diagnostic;
   const cause = placeRelativeTo(cwd, finding?.remote);
@@ -81,13 +96,6 @@ export function reportOf(
     ...(finding && recipePointerFor(finding, remedies, file, invocation, textsInTimer(diagnostic, cwd))),
     ...(finding?.isInConsumer && remedies.includes('exit') && { exitingConsumer: finding.client }),
     ...(recreate && { recreate }),
-    ...(fix && { fix: { ...fix, description: textOf(description) ?? '' } }),
-    suggestions: suggestions.map((suggestion, index) => ({
-      description: textOf(suggest[index]?.description) ?? suggestion.desc,
-      tier: suggest[index]?.tier === 'editor' ? 'partial' : 'complete',
-      ...suggestion.fix,
-    })),
-    ...(refusal !== undefined && { noFixReason: refusal }),
-    ...(hasNoKnownFix && { hasNoKnownFix }),
+    ...fixFieldsOf(message, definition, finding),
   };
 }
