@@ -66,7 +66,7 @@ function limitKeyOf({ kind, site }: Run['limits'][number]): string {
 
 /**
  * Where the steps or states run out depends on all the code before, so such a limit is reported at its entry
- * point. For the top level, it is reported at the first operation.
+ * point. If that is the top level or in another file, the limit is reported at its first operation.
  */
 function startOf(
   entry: Site,

@@ -81,7 +81,7 @@ export const mayExportClient = perScope((scope) => {
   });
   return onceByKey((file: string): boolean => {
     if (!isInLargePackage(file, root) || importsClient(file, root)) return true;
-    // The file and its direct imports, and what those re-export.
+    // The file and its direct imports, and the imports of each barrel or index file that is reached.
     const near = reachableFrom([file], (at) => (at === file || isIndex(at) ? dependenciesOf(at, root) : []));
     return [...near].some(hasClient);
   });

@@ -127,7 +127,7 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
 function declaresTransaction(module: IrModule, scope: ProjectScope): boolean {
   const { types, functions, imports, exports, reexports } = module;
   const { names } = reachOf(module.file, scope);
-  // The named functions that lead to no transaction
+  // The named functions whose name gives other files no access to a transaction
   const otherFunctions = functions.filter(({ name }) => name !== undefined && !names.has(name));
   const exposedTypesOf = (fn: IrFunction): TypeExpression[] =>
     instructionsOf([fn], 'hasType')
