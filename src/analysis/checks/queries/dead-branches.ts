@@ -64,7 +64,7 @@ const repeatedBy = (event: OperationEvent): ErrorOrigin[] =>
  */
 function abortedBy({ operation, state }: OperationEvent): readonly ErrorOrigin[] {
   const error = operation === 'abort' ? soleError(state) : undefined;
-  return error?.table && error.table.operation !== 'abort' && !error.abort ? error.origins : [];
+  return error && !error.abort ? error.origins : [];
 }
 
 /** The errors after which it is right to make the same call again. */
