@@ -17,7 +17,7 @@ function summarisedIn(object: HeapObject): readonly Value[] {
   const isSingleEntry = values.length === 1 && hasConstantKeys({ ...object, isOpen: false });
   const isRecord = object.kind !== 'map' && hasConstantKeys(object);
   if (!isSingleEntry && !isRecord) return values;
-  // Each field is one value, unless several hold the same, as in `{ a: create(), b: create() }`.
+  // Each field is one value, unless several hold the same, as a loop over `all[key] = create()` gives.
   return values.filter((value, index) => values.includes(value, index + 1));
 }
 

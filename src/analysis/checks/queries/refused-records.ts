@@ -51,7 +51,7 @@ export class RefusedRecords {
     }
   }
 
-  /** Whether a commit follows, and nothing suggests that the refused record is sent later. */
+  /** Whether a commit loses the refused record: nothing suggests that the record is sent later. */
   isLost(error: ErrorRecord, { site: send }: ErrorOrigin, commit: Site): boolean {
     const isTracked = [...this.#bookkeeping].some((site) => isBefore(send, site) && isBefore(site, commit));
     // A loop that stops at the record may leave the rest for later, and so may a caller that gets a status.

@@ -74,7 +74,7 @@ export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCal
     );
     const publisher = reached && publisherOf(run, reached);
     const hasTransaction = reached !== undefined || namesBegin(run.project.linted.main);
-    // Without a demand, the file is no mere caller, and has no hazards to go by.
+    // There are no hazards to go by if the file has, or may get, a transaction of its own.
     if (!demand) return hasTransaction ? [{ at: entry, concern: 'recovery', callee: publisher }] : [];
     if (reached && consumers.has(entrySiteOf(reached))) {
       return [{ at: entry, concern: 'offsets', callee: publisher }];

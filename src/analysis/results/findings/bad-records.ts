@@ -32,7 +32,10 @@ function isHandledWithin(code: TSESTree.Node, node: TSESTree.Node): boolean {
   return handler.body.body.at(-1)?.type !== T.ThrowStatement;
 }
 
-/** Whether the code that a handler guards can throw because of a record: it parses, or has a `throw new`. */
+/**
+ * Whether the code that a handler guards can throw because of a record: it parses, has a `throw new`, or
+ * passes a value to an imported function.
+ */
 export function catchesBadRecords(
   handler: TSESTree.Node | undefined,
   nodes: ReadonlyMap<Location, TSESTree.Node>,

@@ -144,7 +144,7 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
   const action = valueFor(DESCRIPTORS[kind].lastStep, report);
   const origin = earlier ?? report.origin;
   if (action === undefined) return [];
-  // Only the replay of a successful commit has a trace without an error.
+  // Only an abort or a replay after a successful commit has a trace without an error.
   if (!origin && detail !== 'done') return [];
 
   // The error that the message names belongs to `report.origin`, and not to an earlier failure.

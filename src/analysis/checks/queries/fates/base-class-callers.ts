@@ -1,7 +1,9 @@
 /*
  * Finds the method of a base class that calls an entry point. It gets the errors, and may recover:
  *
- *   class Worker { async run() { try { await this.tick(); } catch { process.exit(1); } } }
+ *   // worker.js
+ *   export class Worker { async run() { try { await this.tick(); } catch { process.exit(1); } } }
+ *   // relay.js
  *   export class Relay extends Worker { async tick() { await transact(record); } }
  */
 import { contentsOf, type HeapObject } from '../../../domain/heap.js';

@@ -126,7 +126,7 @@ export class ProducerUses {
       return this.#timeOf(error) === 'next-iteration' ? undefined : 'closes';
     }
 
-    // Neither an abort nor a connect is a reuse, unless it is the connect that has failed.
+    // An abort is never a reuse. A connect is one only after a failed connect.
     const isConnect = operation === 'init' && error.table?.operation !== 'init';
     if (operation === 'abort' || isConnect) return undefined;
 

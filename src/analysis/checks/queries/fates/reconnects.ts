@@ -1,6 +1,6 @@
 /*
  * Finds the exported functions that connect the same producer on every call. Their `disconnect()` is no
- * recovery, because it follows a success too:
+ * recovery, because the next call connects the failed producer again, which does not make it usable:
  *
  *   export async function publish(record) {
  *     await producer.connect();

@@ -31,7 +31,7 @@ function unconverted(given: Value): Value {
     nameIn(value, 'built-in') === 'String' ||
     nameIn(value, 'method') === 'toString' ||
     value.op === 'template';
-  // A template has empty strings around its expression.
+  // The term of `String(id)` has `undefined` as its receiver, which is no operand.
   const [operand, other] = value.args.filter((arg) => arg.kind !== 'constant' || (arg.value ?? '') !== '');
   return isConversion && operand && !other ? unconverted(operand) : value;
 }
