@@ -8,7 +8,7 @@ import type { ClientId, ErrorVariant } from '../../clients/index.js';
 import { newError, Status, withStatus } from '../domain/errors.js';
 import { throwing, type Outcome } from '../domain/state.js';
 import { tableOf, type VariantTable } from '../domain/variants.js';
-import { followsFailure } from '../engine/later-failures.js';
+import { shouldExploreFailure } from '../engine/later-failures.js';
 import type { Interpreter } from '../engine/interpreter.js';
 import type { ClientCall } from './events.js';
 
@@ -31,7 +31,7 @@ export function failedFlush(
   if (!mayHaveQueuedRecords) return [];
   // Nothing fails in a second call, or in code that is run only for its values.
   if (interpreter.previous || interpreter.isValuesOnly) return [];
-  if (state.errors.length > 0 || !followsFailure(interpreter, state, site)) return [];
+  if (state.errors.length > 0 || !shouldExploreFailure(interpreter, state, site)) return [];
 
   const { begin, payloads } = session;
   const table = flushTable(flushErrors, client);

@@ -8,7 +8,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import { shapeOf, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { errorsWhere, markReplaced } from '../engine/error-flow.js';
-import { followsFailure, isKnownContinuation, joinContinuation } from '../engine/later-failures.js';
+import { shouldExploreFailure, isKnownContinuation, joinContinuation } from '../engine/later-failures.js';
 import type { Invocation, Interpreter } from '../engine/interpreter.js';
 import { clearSettledPromises } from '../engine/self-clearing-promises.js';
 import { mayHaveRelease } from '../project/installed/releases.js';
@@ -189,7 +189,7 @@ export class Operations {
 
     if (operation !== 'close' && style !== 'sync') state.last = call;
     const result = resultOf(interpreter, event);
-    const mayFail = this.#isFailureNew(event) && followsFailure(interpreter, state, site, call.table);
+    const mayFail = this.#isFailureNew(event) && shouldExploreFailure(interpreter, state, site, call.table);
     const outcomes = transition(
       interpreter.values,
       event,
