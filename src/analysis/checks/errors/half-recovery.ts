@@ -26,7 +26,6 @@ import { producerKeyOf } from '../queries/places.js';
 import { defectAt, type Defect } from '../queries/fates/producer-defects.js';
 
 /** A begin that gets no working producer, although the path has closed or replaced one after an error. */
-
 interface Suspect {
   readonly error: ErrorRecord;
   readonly origin: ErrorOrigin;

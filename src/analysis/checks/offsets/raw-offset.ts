@@ -89,6 +89,7 @@ class Consumed {
       const [callee] = args;
       // `batch.lastOffset()`
       if (isField(callee, 'lastOffset')) return true;
+      // The fresh result of an unknown call, such as `lastOffset()`, is a `call` term around the call itself.
       return callee?.kind === 'term' && callee.op === 'call' && this.isOffset(callee, asText);
     }
     return fieldNameOf(value) === 'offset' && this.isRecord(args[0]);
