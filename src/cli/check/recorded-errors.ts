@@ -60,8 +60,8 @@ export function lintWithRecordedRules(
     column,
   }));
   const counts = countsOf(errors);
-  // An error that only this second lint finds is compared with its entry nowhere else. So if a rule exceeds
-  // its count here, nothing is hidden on its account.
+  // An error that only this second lint finds is compared with its entry nowhere else. So if any rule
+  // exceeds its count here, no error of the run counts as superseded.
   const hasGrown = rules
     .filter((rule) => allowed.has(rule) || severities[rule] !== 'warn')
     .some((rule) => (counts.get(rule) ?? 0) > Math.max(allowed.get(rule) ?? 0, reported.get(rule) ?? 0));

@@ -99,7 +99,7 @@ function isReceiver(context: FixContext, node: TSESTree.Node): boolean {
   );
 }
 
-/** The client refuses a record without a value, so this returns the `text` of `{ value: text }`. */
+/** The `text` of `{ value: text }`. kafkajs refuses a record whose value is undefined, though not null. */
 function requiredAsRecordValue({ sourceCode }: FixContext, property: TSESTree.Property): TSESTree.Node[] {
   const { parent, key, value } = property;
   if (parent.type !== T.ObjectExpression || lastNameOf(key) !== 'value') return [];

@@ -89,7 +89,10 @@ function isCutOff(source: Source, target: TSESTree.Node, change: Change): boolea
   );
 }
 
-/** Whether code is in a handler, or is the final `throw` after its loop, which a fix moves into it. */
+/**
+ * Whether code is in a handler, or in the statements after its loop that end in a `throw`. A fix moves those
+ * into the handler.
+ */
 function endsUpIn(source: Source, handler: TSESTree.Node, code: TSESTree.Node): boolean {
   const loop = source.getAncestors(handler).findLast(isLoop);
   const rest = loop ? siblingsAfter(loop) : [];

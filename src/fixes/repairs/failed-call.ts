@@ -58,7 +58,7 @@ function addsNothing(context: FixContext, body: TSESTree.Node | undefined, befor
  * handler would only log the error again, both are removed.
  *
  * @param first - The handler of the first call, whose error is called `name`.
- * @param code - The second call, with its `try` or its `.catch()`.
+ * @param code - The second call, with its `try`, its `.catch()` or its callback.
  * @param second - The handler of the second call.
  */
 function handled(

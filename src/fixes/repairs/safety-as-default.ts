@@ -64,7 +64,7 @@ export function safetyAsDefault(
   const runsOtherCode = reaching === RUNS_RECOVERY;
   const attempt = attemptOf(handler);
 
-  // A failed commit may have succeeded, so the recovery must not hand its records on to be sent again.
+  // A failed commit may have succeeded, so the recovery must not requeue, as `queue.unshift(record)` does.
   const isInDoubt =
     operationsIn(context, attempt).includes('commit') && (runsOtherCode || recovery === 'replaces');
   const doubt = isInDoubt ? IN_DOUBT : SAFE;

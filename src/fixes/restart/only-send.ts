@@ -171,7 +171,8 @@ function isLentOut(context: FixContext, { send, producer }: Retry): boolean {
     if (!mayDo(context, call, 'unknown')) return false;
     if (!isAwaited(call)) return true;
 
-    // An awaited call cannot overlap the retry if it is in the same function, or has its own transaction.
+    // An awaited call is assumed to be done with the producer when it returns. In another function it may
+    // still run during the retry, unless that function has begun a transaction of its own.
     return enclosingFunction(call) !== enclosingFunction(send) && !followsBegin(context, call);
   });
 }
