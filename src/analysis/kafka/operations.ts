@@ -8,7 +8,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import { shapeOf, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { errorsWhere, markReplaced } from '../engine/error-flow.js';
-import { shouldExploreFailure, isKnownContinuation, joinContinuation } from '../engine/later-failures.js';
+import { shouldExploreFailure, isKnownContinuation, noteContinuation } from '../engine/later-failures.js';
 import type { Invocation, Interpreter } from '../engine/interpreter.js';
 import { clearSettledPromises } from '../engine/self-clearing-promises.js';
 import { mayHaveRelease } from '../project/installed/releases.js';
@@ -185,7 +185,7 @@ export class Operations {
     for (const error of abandoned) this.observer.abandoned(state, error, errors);
     // In a costly loop, one path that has left its errors behind stands for the others in the same state.
     if (errors.length > 0 && isKnownContinuation(interpreter, state, site)) return [];
-    joinContinuation(interpreter, state, site, abandoned);
+    noteContinuation(interpreter, state, site, abandoned);
 
     if (operation !== 'close' && style !== 'sync') state.last = call;
     const result = resultOf(interpreter, event);

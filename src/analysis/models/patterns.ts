@@ -9,7 +9,7 @@ import { caughtErrors } from '../engine/error-flow.js';
 import { hasConstantKeys } from '../engine/keys.js';
 import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { hasProperty, load, outcomesOf } from '../engine/objects.js';
-import { evaluate, isMissing, isNullishTest, negate } from '../engine/operators.js';
+import { evaluate, isMissing, testNullish, negate } from '../engine/operators.js';
 import { computing } from './intrinsics.js';
 
 const MEMBER = /^ts-pattern:(?:P|Pattern)\.(?:(.+)\.)?(\w+)$/;
@@ -114,8 +114,8 @@ class Matcher {
   #wildcard(state: State, name: string): Test | undefined {
     const { interpreter, value, call } = this;
     if (name === '_' || name === 'any' || name === 'unknown') return this.#while(true, []);
-    if (name === 'nullish') return this.#holds(isNullishTest(interpreter, value));
-    if (name === 'nonNullable') return this.#holds(negate(interpreter, isNullishTest(interpreter, value)));
+    if (name === 'nullish') return this.#holds(testNullish(interpreter, value));
+    if (name === 'nonNullable') return this.#holds(negate(interpreter, testNullish(interpreter, value)));
     const type = evaluate(interpreter, state, 'typeof', [value], call.site);
     return TYPES.has(name) ? this.#compares('===', interpreter.values.constant(name), type) : undefined;
   }

@@ -57,7 +57,7 @@ export class Repetition {
 
   /**
    * Whether a state starts an iteration. If the failures in that iteration need not be explored again, sets
-   * {@link State.settledIn}.
+   * {@link State.prunedLoop}.
    */
   admits(state: State, locals: Locals): boolean {
     const { site } = this;
@@ -70,8 +70,8 @@ export class Repetition {
     if (isInTransaction && spent < COSTLY_STEPS.loopInTransaction) return true;
 
     // This loop decides anew for each iteration. The decision of a loop around it stays.
-    if (state.settledIn === site) state.settledIn = undefined;
-    const isInPrunedLoop = state.isSettledAt(site);
+    if (state.prunedLoop === site) state.prunedLoop = undefined;
+    const isInPrunedLoop = state.isInPrunedLoop(site);
     const isCostly = spent >= COSTLY_STEPS.loop || pruning.costlyPlaces.has(site.at);
     if (!isCostly && !isInPrunedLoop) {
       this.#early.push([state.fork(), locals]);
@@ -82,7 +82,7 @@ export class Repetition {
     for (const early of this.#early.splice(0)) this.#record(...early);
 
     const { isNew, exploresFailures } = this.#record(state, locals);
-    if (!exploresFailures && !isInPrunedLoop) state.settledIn = site;
+    if (!exploresFailures && !isInPrunedLoop) state.prunedLoop = site;
     if (!isNew) pruning.noteDropped(site);
     return isNew;
   }
