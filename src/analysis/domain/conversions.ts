@@ -8,9 +8,7 @@ const ofText =
   (value) =>
     typeof value === 'string' ? convert(value) : undefined;
 
-/**
- * Functions of one argument and methods without any. Each gives undefined if it does not apply to the value.
- */
+/** By name, as in `String(code)` and `name.trim()`. Each gives undefined where it does not apply. */
 export const CONVERSIONS: ReadonlyMap<string, Conversion> = new Map<string, Conversion>([
   ['String', String],
   ['Number', Number],

@@ -16,9 +16,12 @@ export interface HeapObject {
   readonly keys: ReadonlyMap<string, Value> | undefined;
   /** The elements of a list in order if it is exact; otherwise the values that its elements may have. */
   readonly items: readonly Value[];
-  /** For a `deferred`: its executor takes no `reject`, so that it can only be fulfilled. */
+  /**
+   * For a list: `items` are exactly its elements. For a `deferred`: its executor takes no `reject`, so that
+   * it can only be fulfilled.
+   */
   readonly isExact: boolean;
-  /** It may have fields or elements that are not listed. */
+  /** It may have fields or elements that are not listed. For a `deferred`: its executor ran an operation. */
   readonly isOpen: boolean;
   readonly isNonEmpty: boolean;
   /** Elements have been taken out of it one by one. */
@@ -99,7 +102,7 @@ export const opened = (object: HeapObject): HeapObject => ({
   isNonEmpty: false,
 });
 
-/** A list whose elements have all been removed. The code that has added unknown ones may add more. */
+/** A list with all its elements removed. An open list stays open, because other code may fill it again. */
 export const emptied = ({ shape, isOpen }: HeapObject): HeapObject =>
   heapObject('list', { shape, isOpen, isExact: !isOpen });
 

@@ -29,7 +29,7 @@ export const Loss = {
   Unknowns: 0,
   /** Constants, and objects that hold no client, error or function. */
   Constants: 1,
-  /** The exceptions that no transaction has seen, and the exit by which a `finally` block is left. */
+  /** Exceptions thrown outside any transaction, and the exit by which a `finally` block is left. */
   Control: 2,
 } as const;
 export type Loss = (typeof Loss)[keyof typeof Loss];
@@ -42,6 +42,7 @@ export interface StatePair {
   readonly b: State;
 }
 
+/** Whether the join may merge only unknown values. */
 const isPrecise = ({ loss }: StatePair): boolean => loss === Loss.Unknowns;
 
 /** Matches the name of a library's constant, such as `Codes.Timeout`. */
@@ -49,9 +50,7 @@ const CAPITALISED_MEMBER = /\.[A-Z]\w*$/;
 
 const isBoolean = (value: Value): boolean => value.kind === 'constant' && typeof value.value === 'boolean';
 
-/**
- * Whether nothing is known of a value that a join would lose. A constant of a library is as good as unknown.
- */
+/** Whether a value is unknown and has no type. A library's constant counts as unknown too. */
 const isUnknown = (value: Value): boolean =>
   value.kind === 'term' &&
   !isKeptInJoin(value) &&
@@ -72,8 +71,8 @@ const haveSameFailures = (a: State, b: State): boolean =>
   });
 
 /**
- * Whether tests have sorted an error's variants between two paths. The constants in which these differ may
- * name its class.
+ * Whether an error has no variant in common on two paths, as on the sides of `if (error.retriable)`. A
+ * constant in which such paths differ may record which kind of error it is.
  */
 export const haveDisjointErrors = (a: State, b: State): boolean =>
   a.errors.some((error, at) => (variantsOf(error) & variantsOf(b.errors[at] ?? error)) === 0n);
@@ -94,7 +93,7 @@ export function canForget(pair: StatePair, value: Value, state: State): boolean 
   if (isPrecise(pair)) {
     // A counter that only some errors increase may be what starts a recovery.
     if (hasFlag(value, Flag.Counter) && haveDisjointErrors(pair.a, pair.b)) return false;
-    // A constant of another file may be the class of an error.
+    // An imported constant, such as `Actions.Retry`, may record which error the path has.
     return isUnknown(value) && (!isImportedConstant(value) || haveSameFailures(pair.a, pair.b));
   }
   const parts = value.kind === 'object' ? [...reachable(pair.values, state, [value], 'data')] : [value];
@@ -134,7 +133,7 @@ export function isDefaultFor(pair: StatePair, unknown: Value, literal: Value, st
 export const canJoinCompletions = (pair: StatePair, a: Completion, b: Completion): boolean =>
   pair.loss === Loss.Control && (!pair.a.hasTransactionOrError || (a.isReturn && b.isReturn));
 
-/** A shared field that one path has found to be nullish, and the other has not read, counts as not read. */
+/** Whether a shared field that is nullish on one path, and unread on the other, may be joined as unread. */
 export function countsAsUnread(pair: StatePair, a: Value | undefined, b: Value | undefined): boolean {
   const only = a && b ? undefined : (a ?? b);
   return only !== undefined && isNullish(only) && (!isPrecise(pair) || haveSameFailures(pair.a, pair.b));
@@ -148,10 +147,10 @@ export function canJoinCollections(
   items: readonly Value[],
 ): boolean {
   if (!isPrecise(pair)) return true;
-  // A later `if (failed.length > 0)` may tell the paths apart again, unless nothing tracked depends on it.
+  // A later `if (failed.length > 0)` would tell these paths apart. Join them only if that cannot matter.
   if (a.isNonEmpty !== b.isNonEmpty) {
     return !items.some(isKeptInJoin) && !pair.a.sessions.some(isActive) && haveSameFailures(pair.a, pair.b);
   }
-  // As after `ROWS.filter((row) => row.code === error.code)`, the elements may name the class of the error.
+  // As after `ROWS.filter((row) => row.code === error.code)`, the elements may record which error it is.
   return !(a.isExact && b.isExact && a.isNonEmpty && haveDisjointErrors(pair.a, pair.b));
 }

@@ -26,10 +26,10 @@ export interface Session {
   readonly raceLoser?: OperationCall | undefined;
   /** Unknown code has received the handle and may have ended the transaction. */
   readonly isEscaped: boolean;
-  /** A branch on the progress of the work could not be decided, so that this path may not be a real one. */
+  /** A test such as `if (--remaining === 0)` could not be decided, so this path may be infeasible. */
   readonly doubt: Doubt | undefined;
   readonly isClosed: boolean;
-  /** An owner such as NestJS's `ClientKafka` creates a new producer on `close()` and `connect()`. */
+  /** NestJS's `ClientKafka` replaces its producer: `due` after `close()`, and `done` after `connect()`. */
   readonly renewal?: 'due' | 'done' | undefined;
   /**
    * The set-up stage of a producer that was created on this path, before its first transaction; undefined if

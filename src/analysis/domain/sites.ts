@@ -28,7 +28,7 @@ export class Site {
     return child;
   }
 
-  /** Another place that this site's code has to do with, such as a literal that it reads. */
+  /** A site for a related location, such as a literal that this code reads. Without one, this site. */
   beside(at: Location | undefined): Site {
     return at ? this.child(at, at) : this;
   }
@@ -69,8 +69,8 @@ export function isRecursion(origin: Site, site: Site): boolean {
 }
 
 /**
- * An activation as a closure that was made in a loop sees it: some variables have cells of their own, and the
- * others are the activation's.
+ * The scope of a closure that was made in one iteration of a loop. It has its own cells for `variables`, and
+ * shares all other variables with `activation`, the call of the function around the loop.
  */
 export class Iteration extends Site {
   constructor(

@@ -24,10 +24,7 @@ export interface Precision {
   readonly otherwise: number;
 }
 
-/**
- * How many states with one key are kept apart by the exceptions that no transaction has seen, and by the
- * exits of a `finally` block.
- */
+/** With this many states of one key, a join may give up all that `Loss.Control` allows. */
 const CROWDED_STATES = 4;
 
 /**
@@ -71,6 +68,7 @@ export class StateSet {
   /** What may be given up to keep a state from being added to `count` others with its key. */
   #lossFor({ hasTransactionOrError }: State, count: number): Loss {
     const precise = hasTransactionOrError ? this.precision.withTransactionOrError : this.precision.otherwise;
+    // A precision of zero asks for as few states as possible.
     if (precise === 0) return Loss.Control;
     if (count < precise) return Loss.Unknowns;
     return count < CROWDED_STATES ? Loss.Constants : Loss.Control;
@@ -83,8 +81,8 @@ export class StateSet {
 
       const join = new Join(this.values, this.site, loss, known, state);
       const joined = join.states(this.live);
-      // A table may give each error its own row. Telling those states apart is charged only for the heap that
-      // it compares.
+      // An attempt costs a step, plus the heap that it compares. The step is waived between states with
+      // different errors, because an error table may produce one such state for each row.
       const isOtherClass = !joined && haveDisjointErrors(known, state);
       this.work += (isOtherClass ? 0 : 1) + Math.floor(join.size / ENTRIES_PER_STEP);
       if (!joined) continue;

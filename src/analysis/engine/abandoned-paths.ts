@@ -16,7 +16,7 @@ export function noteLimit(
 ): void {
   // A limit in a wiring file is reported when that file is linted itself.
   if (interpreter.wiring) return;
-  // The reserve is released at the first transaction that is not analysed in another file.
+  // An entry point keeps a reserve until it reaches a transaction that no other file has checked.
   const isInCaller = interpreter.reserve > 0;
   const begins = fn.at.file === interpreter.project.linted.file && namesBegin(fn);
   addLimit(interpreter, {
@@ -38,7 +38,7 @@ export function noteOversizedTable(interpreter: Interpreter, { errors }: State, 
 }
 
 /**
- * The uses of `null` or `undefined` as an object or a function inside installed packages. See
+ * Counts the uses of `null` or `undefined` as an object or a function inside installed packages. See
  * package-calls.ts.
  */
 export const typeErrorsOf = oncePer<Interpreter, [], { count: number; areIgnored: boolean }>(() => ({

@@ -68,10 +68,12 @@ function doubtIteration(state: State, site: Site): void {
 /** Chooses the sides to follow when the test of a loop could be either true or false. */
 function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State], site: Site): Split {
   const staysIfTrue = code.no === code.loopExit;
+  // Neither side leaves the loop directly, so there is no side to prefer.
   if (!staysIfTrue && code.yes !== code.loopExit) return [yes, no];
 
   const staying = staysIfTrue ? yes : no;
   if (hasJoinedBound(test)) doubtIteration(staying, site);
+  // After such a failure, further iterations would show nothing new, so only the exit is followed.
   if (!staying.isEnteringLoop && hasIsolatedFailure(staying, site)) {
     return staysIfTrue ? [undefined, no] : [yes, undefined];
   }
@@ -86,7 +88,7 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   return staysIfTrue ? [yes, undefined] : [undefined, no];
 }
 
-/** The fresh terms of a test, with the counter that `this.retries++` has stored in place of its old value. */
+/** The fresh terms of a test. For `this.retries++ < 5`, they include those of the incremented counter. */
 const steppedFreshTermsOf = (interpreter: Interpreter, test: Value): readonly Term[] =>
   test.kind === 'term' && ['!', '<'].includes(test.op)
     ? test.args.flatMap((operand) => steppedFreshTermsOf(interpreter, operand))
@@ -119,7 +121,8 @@ function doubtErrors(
   side: boolean,
   { site, isInLoop }: Position,
 ): void {
-  // Whoever overrides the flag in `{ throwOnError: true, ...options }` has chosen to handle the failure.
+  // Even in a loop, two tests add a doubt: a countdown such as `--remaining === 0`, and the side that needs
+  // `{ throwOnError: true, ...options }` overridden. Whoever overrides it has chosen to handle the failure.
   if (hasFlag(test, Flag.Countdown) || outcomeByDefault(test) === !side) {
     doubt(state, caughtErrors(state), site, DoubtReason.Progress, side);
   }
@@ -219,6 +222,7 @@ export function branch(
 
   markBounded(yes);
   markBounded(no);
+  // `i < records.length` may fail at once, if the function expects an empty list. Both sides are followed.
   if (testsSize(test) && mayBeEmpty(interpreter, yes, position, code.loopExit)) return [yes, no];
   return atLoopTest(code, test, [yes, no], site);
 }

@@ -5,7 +5,10 @@
 import { CALLER_STEPS, FILE_STEPS, MIN_GRANT } from '../coverage-limits.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 
-/** An owner begins a transaction itself. A distant caller is an indirect one in a large package. */
+/**
+ * The linted file is an `owner` if it begins a transaction itself, and a `caller` if it calls code that does.
+ * A `distant-caller` does so indirectly, in a large package.
+ */
 export type Role = 'owner' | 'caller' | 'distant-caller';
 
 /** Once a caller's functions have spent the steps of their file, each further grant is divided by this. */
@@ -26,7 +29,7 @@ export class Budget {
     for (const fn of functions) this.include(fn, FILE_STEPS.perInstruction);
   }
 
-  /** Adds the share of a function, once. Returns the number of steps that were added. */
+  /** Raises the budget by the size of a function, once. Returns the number of steps that were added. */
   include(fn: IrFunction, perInstruction = FILE_STEPS.perImportedInstruction): number {
     if (this.#counted.has(fn)) return 0;
     this.#counted.add(fn);
@@ -39,9 +42,7 @@ export class Budget {
     return this.#total - this.spent;
   }
 
-  /**
-   * The steps that the next entry point of a caller may take, before or after it has reached a transaction.
-   */
+  /** The steps that a caller's entry point gets to `search` for a transaction, or for a `checked` one. */
   callerGrant(stage: 'search' | 'checked'): number {
     if (this.role === 'owner') return Infinity;
     const steps =

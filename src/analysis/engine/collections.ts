@@ -28,7 +28,7 @@ import { isSetUp } from './tables/tables.js';
  */
 const MAX_UNTRACKED_ITEMS = 24;
 
-/** An exact list that is shorter than this stays exact if it gets the same constant again. */
+/** Pushing an item that a list already has makes it inexact, except for a constant in a shorter list. */
 const MAX_WITH_REPEATS = 4;
 
 /** The longest list that a loop goes through one by one, unless it is a table. */
@@ -61,6 +61,7 @@ export function entriesOf(
   object: HeapObject,
 ): HeapObject {
   const items = [...object.fields].map(([name, value]) => {
+    // A name in brackets stands for an unknown key. See `nameOf` in keys.ts.
     const key =
       object.keys?.get(name) ??
       (name.startsWith('[')
@@ -87,6 +88,7 @@ export function pairsOf(interpreter: Interpreter, state: State, source: Value): 
   const object = state.get(source);
   if (object?.kind !== 'map' || object.fields.size === 0 || source.kind !== 'object') return undefined;
 
+  // The function `entriesOf` serves only as a unique key, so that the list gets an address of its own.
   const site = source.site.child(entriesOf, source.site.at);
   return allocate(interpreter, state, site, entriesOf(interpreter, state, source, object));
 }
@@ -101,6 +103,7 @@ export function elementsOf(interpreter: Interpreter, state: State, source: Value
     const element = elementOf(interpreter, whole, object?.shape ?? shapeOf(source));
     return { items: [element], isExact: false, freshTerms: [element], structuralValue: whole };
   }
+  // An open list gets one unknown element, unless it has tracked items. Those then stand for all.
   const items =
     object.isOpen && !object.items.some(isKeptInJoin)
       ? [...object.items, elementOf(interpreter, source, object.shape)]
@@ -131,7 +134,7 @@ export function appendRow(
 ): HeapObject {
   const isBuilding =
     position.rowIteration !== undefined || (!position.isInLoop && isSetUp(interpreter, state, position));
-  // `append` would drop this row from a long list, and with it the reason why the list is incomplete.
+  // `append` would drop this row from a long list, and so lose the row's `Oversized` flag.
   const isOversized =
     list.items.length >= MAX_UNTRACKED_ITEMS &&
     hasFlag(structuralValueOf(interpreter.values, state, row), Flag.Oversized);
@@ -191,7 +194,7 @@ export function sizeOf(interpreter: Interpreter, state: State, address: Value, l
   // The size of an input list says nothing about how far the transaction has got, unlike that of a list such
   // as `sent`, which the code fills as it goes.
   const isInput = !list.isProgress && !state.shared.has(address);
-  // A counter's first argument is its minimum.
+  // The size of a non-empty list is represented as a counter with the minimum 1.
   if (list.isNonEmpty) {
     return interpreter.values.term('counter', [interpreter.values.constant(1)], {
       site,

@@ -10,8 +10,8 @@ import { isMissing, isTruthy } from './operators.js';
 export type Split = readonly [State | undefined, State | undefined];
 
 /**
- * Whether a value is that of a shared location which is `null` or `undefined` until it is set. If it is
- * falsy, it has not been set.
+ * Whether a value is that of a shared location which is `null` or `undefined` until it is set. `forgotten` in
+ * shared-state.ts records that initial value as a second argument.
  */
 const startsNullish = ({ op, args }: Term): boolean => op === 'shared' && args.length > 1;
 
@@ -30,6 +30,7 @@ const comparesWithConstant = ({ op, args }: Term): boolean => op === '===' && ar
 function followsFromFalsy(falsy: Term, term: Term): boolean {
   // After `value != null`, a value that does not come from an error is assumed to pass `if (value)`.
   if (falsy.op === 'nullish' && falsy.args[0] === term && term.taint === 0) return true;
+  // After `let producer;`, a falsy `producer` has not been set yet, so `producer == null` holds.
   return term.op === 'nullish' && falsy === term.args[0] && startsNullish(falsy);
 }
 

@@ -16,13 +16,16 @@ interface FirstStep {
   readonly by: Value;
 }
 
-/** A counter that has taken only one step has the key of that step as its second argument. */
+/** The steps that can be undone, by key. After such a step, a counter has the key as its second argument. */
 const firstSteps = oncePer<Interpreter, [], Map<Value | undefined, FirstStep>>(() => new Map());
 
-/** The counter that follows each shared value. `this.retries++ < 5` tests the value before the step. */
+/** Maps a shared value to the counter that a step made of it. `this.retries++ < 5` tests the old value. */
 export const incrementedValuesOf = oncePer<Interpreter, [], Map<Value, Value>>(() => new Map());
 
-/** Returns the key of a step that can be undone. Outside a transaction, only `n++` on a constant can. */
+/**
+ * Records a step that can be undone, and returns its key in a list; for other steps, an empty list. `n++` on
+ * a constant can always be undone. Another first step can only on a path with a transaction or an error.
+ */
 function recordFirstStep(interpreter: Interpreter, state: State, { from, operator, by }: FirstStep): Value[] {
   const isIncrement = numberOf(from) !== undefined && operator === '+' && numberOf(by) === 1;
   const isFirst = [from, by].every((value) => !hasFlag(value, Flag.Counter | Flag.Shared));

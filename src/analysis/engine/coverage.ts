@@ -40,7 +40,10 @@ export class Coverage {
   readonly harmless = new Set<IrFunction>();
   #current: IrFunction;
 
-  /** @param isSkipped - Whether to leave out the entry point of the function at a location. */
+  /**
+   * @param isSkipped - Whether to leave out the entry point of the function at a location.
+   * @param isNeeded - Whether an entry point has a hazard. Without it, all entry points are needed.
+   */
   constructor(
     private readonly main: IrFunction,
     private readonly isSkipped?: (at: Location) => boolean,

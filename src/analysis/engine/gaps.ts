@@ -25,7 +25,7 @@ export function functionsLeadingTo(module: IrModule, { file, start, end }: Span)
   return around && around !== module.main ? callersOf(around, module) : [];
 }
 
-/** The gaps of the entry points that execute a place, or might have without their gaps. */
+/** The gaps of all entry points that reach a place, or that might have reached it on a missed path. */
 export function gapsAt({ coverage, project }: Pick<Interpreter, 'coverage' | 'project'>, at: Span): Set<Gap> {
   const incomplete = [...coverage.entries].filter(([, { gaps }]) => gaps.size > 0);
   const leading = incomplete.length > 0 ? functionsLeadingTo(project.linted, at) : [];

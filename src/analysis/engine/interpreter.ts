@@ -161,7 +161,7 @@ export function innerCall(
   };
 }
 
-/** Whether a path has an error, or belongs to the call that follows a failed one. */
+/** Whether a path has an error, or belongs to a second call, which follows a failed one. */
 export const isAfterFailure = (interpreter: Interpreter, state: State): boolean =>
   state.errors.length > 0 || interpreter.previous !== undefined;
 
@@ -433,6 +433,7 @@ export interface Interpreter {
   readonly exported: Value[];
   /** What its entry points return. */
   readonly returned: Set<Value>;
+  /** The functions that have been executed, other than only for their values or in a second call. */
   readonly entered: Set<IrFunction>;
   readonly coverage: Coverage;
   readonly limits: Limit[];
@@ -444,8 +445,8 @@ export interface Interpreter {
   /** Further steps, which the entry point gets when it reaches a transaction. */
   reserve: number;
   /**
-   * Gives an entry point that has reached a transaction its reserve and, once it runs low, the steps for the
-   * imported code. One that only calls a checked transaction gets a small part of its reserve.
+   * Releases the reserve when the entry point reaches a transaction, or only a part of it if that transaction
+   * is checked in its own file. If the steps run low, it also adds some for the imported functions.
    */
   grantSteps(operation: OperationCall): void;
   /** True while code runs only to compute values. No operation fails and nothing is reported. */

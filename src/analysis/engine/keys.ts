@@ -10,8 +10,8 @@ import { isTableCode, resolveTable } from './tables/tables.js';
 import { forkOver } from './variables.js';
 
 /**
- * The name under which a key is stored. An unknown key has a name of its own, so that the same key finds the
- * same value.
+ * The name under which a key is stored. An unknown key is named by its id in brackets, such as `[17]`, so
+ * that the same key finds the same value.
  */
 export function nameOf(key: Value): string {
   if (key.kind === 'constant') return String(key.value);

@@ -68,6 +68,7 @@ function mayHaveField(
   const object = depth > 0 ? state.get(source) : undefined;
   return [...(object?.fields ?? [])].some(([field, value]) => {
     if (field.startsWith('[...')) return mayHaveField(interpreter, state, value, name, depth - 1);
+    // `[...1]` above is an unknown spread, and `[17]` an unknown key. Without its value, it may be any name.
     const key = object?.keys?.get(field);
     return field === name || (key ? mayBeAnyName(key) : /^\[\d/.test(field));
   });
@@ -82,8 +83,8 @@ function isPlaceholder(state: State, owner: HeapObject, value: Value): boolean {
 }
 
 /**
- * Whether the project may give an option a value: another object has that key, or a file other than the
- * linted one and that of the default has the name.
+ * Whether the project may set an option whose default is `placeholder`. It may if a second object literal
+ * has that key, besides the default's own, or if another file mentions the name.
  */
 function mayBeSet({ project }: Interpreter, name: string, placeholder: Value): boolean {
   const site = placeholder.kind === 'object' ? placeholder.site : undefined;
@@ -102,10 +103,12 @@ const isSearched = ({ project }: Interpreter, name: string): boolean =>
   );
 
 /**
- * Whether a field's value can be given up: a constant, or an object literal without a client or an error.
- * Callbacks and lists are judged as they are written. As unknown values, `onError: () => {}` would excuse a
- * handler, and `retryOn: [TIMEOUT]` a retry. A placeholder is given up if the project may set it. So is
- * an empty list that is not searched, or a loop over it would never run.
+ * Whether a default may become unknown. A constant may, and so may a literal without a client or an error.
+ *
+ * Callbacks and lists keep their values: if `onError` or `retryOn: [TIMEOUT]` became unknown, the checks
+ * would have to assume that they are right. There are two exceptions:
+ * - A placeholder, such as `() => {}` or `[]`, that the project may set.
+ * - An empty list that is not searched. Otherwise a loop over it would never run.
  */
 function canBeOverridden(
   interpreter: Interpreter,
@@ -147,7 +150,7 @@ const isError = (state: State, { prototype }: HeapObject): boolean => {
   return base ? isError(state, base) : libraryNameOf(prototype)?.endsWith('Error.prototype') === true;
 };
 
-/** Whether a path has begun a transaction, and the object at `site` follows an operation or is returned. */
+/** Whether the object at `site` is made after a begin, and follows a later operation or is returned. */
 function isResultOfTransaction({ sessions, last }: State, site: Site, frame: Frame | undefined): boolean {
   if (!sessions.some(({ phase }) => phase !== 'unknown')) return false;
   const isAfterOperation = last !== undefined && !['init', 'begin'].includes(last.table.operation);
@@ -198,7 +201,7 @@ export function overrideFields(
   state.set(address, withOverrides(state.heap.get(address) ?? heapObject('patch'), overrides));
 }
 
-/** The fields of an object such as the module's `DEFAULTS`, which cannot describe the outcome of a call. */
+/** The field names of a shared object such as `DEFAULTS`, unless the path has an error. They are defaults. */
 export const presetsIn = (state: State, source: Value): string[] =>
   state.errors.length === 0 ? [...(state.shared.get(source)?.fields.keys() ?? [])] : [];
 
@@ -222,8 +225,8 @@ export function overrideOf(
 }
 
 /**
- * The constant that an unknown value replaces, or else the value. Records and limits on concurrency are
- * judged by that.
+ * The constant behind an overridable default, such as 1 for `{ limit: 1, ...options }.limit`. Any other value
+ * is returned as it is. Records and concurrency limits are compared in this form.
  */
 export function asWritten(value: Value): Value {
   const [written] = value.kind === 'term' && value.op === 'default' ? value.args : [];

@@ -10,6 +10,7 @@ import { functionsNamed, type Code } from './calls/mentioned-code.js';
 /** Whether a function does nothing but throw a new error. `onError(error) { throw error; }` really runs. */
 const onlyThrows = (fn: IrFunction): boolean =>
   fn.blocks.find(({ terminator }) => terminator.op !== 'jump')?.terminator.op === 'throw' &&
+  // A call whose result is unused, such as `log();`, is there for its effect.
   instructionsOf([fn], 'call').every(({ isDiscarded }) => !isDiscarded) &&
   instructionsOf([fn], 'read').every(({ variable }) => !fn.parameterNames.includes(variable.name));
 
@@ -42,7 +43,7 @@ function mayInherit(override: Code, method: IrFunction, project: Project): boole
     const inherited = subclass.sources.get(subclass.code.prototype);
     if (inherited?.code.op !== 'load') return false;
     const base = references.definitionOf(inherited.sources.get(inherited.code.object));
-    // A package's class, or a built-in one.
+    // A package's class or a built-in one has no method of the project. Any other unresolved base may.
     if (base?.code.op === 'import' || base?.code.op === 'global') return false;
     if (base?.code.op !== 'closure') return true;
     subclass = classOf({ fn: base.code.fn, module: base.module });

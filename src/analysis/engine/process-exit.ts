@@ -25,7 +25,7 @@ export function exitProcess(
 export const assumeExit = (interpreter: Interpreter, call: Pick<Invocation, 'state' | 'site'>): Outcome[] =>
   exitProcess(interpreter, call, true);
 
-/** If a function is typed `never` and is not seen to throw, some unknown code in it is taken to exit. */
+/** Turns each normal return of a function that is typed `never` into an assumed exit of the process. */
 export function withoutImpossibleReturns(
   interpreter: Interpreter,
   callee: Value,

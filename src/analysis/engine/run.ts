@@ -31,7 +31,7 @@ export interface Setup extends Pick<
   readonly createHost: (interpreter: Interpreter) => Host;
 }
 
-interface Outcome extends Pick<Interpreter, 'limits' | 'pruning'>, Pick<Wiring, 'handovers'> {
+interface EngineResult extends Pick<Interpreter, 'limits' | 'pruning'>, Pick<Wiring, 'handovers'> {
   /** The result of a search for error handlers. */
   readonly affectsOtherRoutes: boolean;
 }
@@ -40,11 +40,11 @@ interface Outcome extends Pick<Interpreter, 'limits' | 'pruning'>, Pick<Wiring, 
  * Executes a module and all its entry points. The host receives the events; the result has the limits that
  * were reached.
  */
-export function runEngine({ budget, createHost, wiringFiles, search, ...parts }: Setup): Outcome {
+export function runEngine({ budget, createHost, wiringFiles, search, ...parts }: Setup): EngineResult {
   const module = parts.project.linted;
   const prunesEarly = search !== undefined || (budget.role !== 'owner' && parts.project.isLarge);
   const delaysPruning = !search && budget.role === 'caller';
-  let probes = 0;
+  let probeDepth = 0;
 
   // Every step reads this object. With a spread and getters in its literal, V8 would make it a hash table.
   const engine: Omit<Interpreter, 'host' | 'events'> = {
@@ -91,10 +91,10 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
       const site = new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at);
       const args = callee.kind === 'closure' ? wiring.argumentsOf(callee.fn) : undefined;
       const outcomes =
-        ++probes > MAX_NESTED_PROBES
+        ++probeDepth > MAX_NESTED_PROBES
           ? []
           : runForValues(interpreter, () => invoke(interpreter, { callee, receiver, args }, site, { isNew }));
-      probes--;
+      probeDepth--;
       return outcomes;
     },
     grantSteps: (operation) => {
@@ -104,6 +104,7 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
       entryPoints.expose(state, value, registration);
     },
   };
+  // The host needs the interpreter, so the two missing fields are added afterwards.
   const interpreter = engine as Interpreter;
   const host = createHost(interpreter);
   Object.assign(interpreter, { host, events: host.events });

@@ -37,7 +37,8 @@ export function noteSharedAssignment(
   site: Site,
 ): void {
   const key = `${address.id}.${field}`;
-  // The promise of a set-up, such as `restarting`, may have no operation that can fail.
+  // Code that runs before any transaction, as in `restarting = restart()`, may have no operation that fails.
+  // Its slot is therefore not required to be cleared after a failure too.
   const isSetUp = state.errors.length === 0 && !state.sessions.some(({ begin }) => begin);
   const slots = clearedSlots(interpreter);
   if (isNullish(value) && (state.isOnSuccessPath || isSetUp)) {
@@ -57,6 +58,7 @@ export function noteSharedAssignment(
 export const isSelfClearing = (interpreter: Interpreter, promise: Value): boolean =>
   slotsByPromise(interpreter).has(promise);
 
+/** Empties each slot that still holds its self-clearing promise, once that promise has been awaited. */
 export function clearSettledPromises(interpreter: Interpreter, state: State): void {
   for (const [promise, { address, field, empty }] of slotsByPromise(interpreter)) {
     if (state.pending.some((other) => other.promise === promise)) continue;

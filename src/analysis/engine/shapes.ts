@@ -12,6 +12,7 @@ import { isInstalledDeclaration } from '../project/installed/installed-wrappers.
 import { isEsModule, type Export } from '../project/project.js';
 import type { Interpreter } from './interpreter.js';
 
+/** The generic types that are treated as a list of their elements or values. */
 const LISTS: ReadonlySet<string> = new Set([
   'Array',
   'ReadonlyArray',
@@ -82,6 +83,7 @@ export function memberShape(
  * cut off.
  */
 export function memberName(owner: string, name: string): string {
+  // The name of a package itself ends in a colon, as in `pg:`.
   if (owner.endsWith(':')) return name === 'default' ? owner : owner + name;
   if (owner === 'globalThis' || owner === 'global') return name;
   return owner.length > MAX_NAME_LENGTH ? owner : `${owner}.${name}`;
@@ -142,6 +144,7 @@ function importedType(
   const known = interpreter.host.importType(specifier, path, module.file);
   if (known) return known;
   const target = interpreter.project.resolve(specifier, module.file);
+  // A package's type stands for an instance, such as `pg:Pool()`. A client's types were looked up above.
   if (target.kind === 'package') {
     return interpreter.host.importModule(specifier, module.file)
       ? undefined
@@ -173,8 +176,8 @@ function typeFromFile(
     return shape;
   }
 
-  // The class behind an installed type is whatever importing that name gives. A compiler may have renamed or
-  // wrapped it.
+  // For a package's class, the shape refers to the import and not to the declaration, because a compiler may
+  // have renamed or wrapped the class.
   const isClass = found
     ? shape?.is === 'instance' && isInstalledDeclaration(shape.file)
     : interpreter.project.definesClass(file, first);

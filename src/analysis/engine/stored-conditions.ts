@@ -24,6 +24,7 @@ export const assignCondition = (
   assign: (path: State, value: Value) => Outcome[] | undefined,
 ): Outcome[] =>
   assume(interpreter, state, condition, site).flatMap((path, index) => {
-    const value = interpreter.values.constant(index === 0);
+    const isTrueSide = index === 0;
+    const value = interpreter.values.constant(isTrueSide);
     return path ? (assign(path, value) ?? returning(path, value)) : [];
   });

@@ -16,7 +16,7 @@ import {
 /** Fewer states than this are all kept. */
 const MIN_STATES_TO_PRUNE = 3;
 
-/** Equal for paths on which the same mistakes are left to find. Only for errors that need no recovery. */
+/** A key for the mistakes that a path can still show. Undefined if it has no error, or needs a recovery. */
 function remainingMistakesOf(state: State): string | undefined {
   const [first] = state.errors;
   if (!first || !needsNoRecovery(state)) return undefined;

@@ -36,8 +36,8 @@ import { hasFailedCommit, hasOpenTransaction, needsNoRecovery, outlinesOf, SeenT
 const CHEAP_CALL = 60;
 
 /**
- * How often a costly call runs before paths with an error may end there. The paths of other failures get to a
- * retry first, so that of a failed commit needs more.
+ * How often a costly call runs before a path with an error may be dropped there, by the kind of path. A
+ * failed commit has a high limit, because its path reaches a retry only after those of the other failures.
  */
 const MAX_CALLS = { needsNoRecovery: 4, afterCommit: 32, unrecovered: 32 };
 
@@ -45,7 +45,7 @@ const MAX_CALLS = { needsNoRecovery: 4, afterCommit: 32, unrecovered: 32 };
 const isOverBudget = ({ steps, calls }: CallStatistics): boolean =>
   steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
 
-/** A path on which the producer may still be broken is the likeliest to show a mistake. */
+/** Whether a path is exempt from pruning. One whose producer may be broken is likeliest to show a mistake. */
 const isProtected = (state: State, { calls }: CallStatistics): boolean =>
   !needsNoRecovery(state) && calls <= MAX_CALLS.unrecovered;
 
@@ -61,15 +61,17 @@ const escalatesIn = oncePer((interpreter: Interpreter) =>
   oncePer((fn: IrFunction) => mayEscalate(interpreter, [fn])),
 );
 
+const isInSecondCall = ({ previous }: Interpreter): boolean => previous !== undefined;
+
 const getsOnlyData = (interpreter: Interpreter, call: Invocation): boolean =>
   !receivesTrackedValue(interpreter, call) && !passesDependency(interpreter, call);
 
-/** `encode(order)` may build the records, which must have the same form in each attempt. */
+/** Whether a call may build records, like `encode(order)`. Skipping it in a retry would hide a resend. */
 const mayBuildRecords = (interpreter: Interpreter, fn: IrFunction, { code }: Invocation): boolean =>
   !fn.isAsync &&
   !code?.isDiscarded &&
   !interpreter.isValuesOnly &&
-  !interpreter.previous &&
+  !isInSecondCall(interpreter) &&
   !interpreter.project.isRelevant(fn);
 
 /** Whether a call can be skipped on a path with a transaction or an error, or in a second call. */
@@ -133,7 +135,7 @@ function canSkip(
   }
 
   if (!pruning.hasReached(Stage.Costly)) return false;
-  return hasTransactionOrError || interpreter.previous
+  return hasTransactionOrError || isInSecondCall(interpreter)
     ? canSkipInTransactionOrAfterError(interpreter, fn, call, statistics)
     : canSkipOutsideTransaction(interpreter, fn, call, statistics);
 }
@@ -198,7 +200,7 @@ export function prunedCall(
   if (isAtTopLevel || rowIteration || closure.fn.kind === 'constructor') return execute();
 
   const statistics = pruning.statisticsOf(site, closure.fn);
-  const isSecondCall = interpreter.previous !== undefined;
+  const isSecondCall = isInSecondCall(interpreter);
   statistics.isOnSuccessPath ||= state.isOnSuccessPath && !isSecondCall;
 
   // Read before the call, which changes the state.

@@ -18,7 +18,7 @@ export class Repetition {
   readonly #seen = new SeenTraits();
   /** The states of the cheap iterations. Their traits are computed only if they are needed. */
   readonly #early: [State, Locals][] = [];
-  /** The ends of an iteration after which the failures have been explored once more. */
+  /** The kinds of iteration that have been followed by another one with failures. */
   readonly #exploredAfter = new Set<'failure' | 'commit'>();
   /** The outlines of the constants with which the first iteration has started. */
   #firstConstants: readonly string[] | undefined;
@@ -36,9 +36,9 @@ export class Repetition {
   }
 
   /**
-   * Each failure is explored in the first iteration. Its constants may have decided a test in a handler, as
-   * in `if (attempt === 2)`. If one has changed, the failures are explored once more after a commit, and once
-   * more after a failure.
+   * Whether calls may fail in the iteration that a state starts. They may in the first one. A handler can
+   * behave differently later, as with `if (attempt === 2)`. So if a constant has changed since, they may fail
+   * in two more iterations: one that follows a commit, and one that follows a failure.
    */
   #exploresFailures(state: State, outlines: readonly string[]): boolean {
     const firstConstants = this.#firstConstants;

@@ -23,7 +23,7 @@ const RECOVERY_STATUSES = Status.Caught | Status.ClosedOrReplaced | Status.Repla
 /** The live registers of a block, or the arguments of a recursive call. */
 export type Locals = readonly (Value | undefined)[];
 
-/** What a test can tell about a value. The producers that one line creates are alike. */
+/** A short text for what a test can tell about a value. Producers from the same place get the same text. */
 function outlineOf(value: Value | undefined): string {
   if (value?.kind === 'constant') return value.value === 0 ? '0' : `=${value.id}`;
   if (value?.kind === 'completion') return `>${value.exits}`;
@@ -41,7 +41,7 @@ function sizeOutlineOf({ isExact, isNonEmpty }: HeapObject): string {
   return isNonEmpty ? 'some' : '?';
 }
 
-/** The outlines of the locals that may decide where a path goes on: no texts, numbers or objects. */
+/** The outlines of the locals, with objects and truthy constants treated as unknown. */
 export const controlOutlinesOf = (locals: Locals): string[] =>
   locals.map((value, index) => {
     const isData = value?.kind === 'object' || (value?.kind === 'constant' && Boolean(value.value));
@@ -63,7 +63,7 @@ export function outlinesOf(interpreter: Interpreter, { heap }: State, locals: Lo
   return outlines;
 }
 
-/** A counter alternates between zero and an unknown value, and is not paired with each error origin. */
+/** Whether an outline is paired with each error origin. A counter's, which is zero or unknown, is not. */
 const isFlag = (outline: string): boolean => !outline.endsWith(':0') && !outline.endsWith(':?');
 
 /** In an open transaction, a local counter is paired too, because of `if (sent > 0) await tx.commit()`. */
@@ -79,7 +79,7 @@ const typestateOf = ({ producer, phase, isClosed, setup = 'initialised', isEscap
 export const needsNoRecovery = ({ errors }: State): boolean =>
   errors.every((error) => !error.table || has(error, Status.ClosedOrReplaced));
 
-/** Such a path can still show a replay, even if it has a new producer. */
+/** Whether a path's first error is a commit's. It can then show a replay, even with a new producer. */
 export const hasFailedCommit = ({ errors }: State): boolean => errors[0]?.table?.operation === 'commit';
 
 export const hasOpenTransaction = ({ sessions }: Pick<State, 'sessions'>): boolean =>
@@ -90,16 +90,16 @@ export class SeenTraits {
   /** For each subject, such as an error origin, the variants with which it has had each trait. */
   readonly #seen = new Map<string, Map<string, bigint>>();
 
-  /** Returns whether a trait is new for the subject, or comes with a new variant in `mask`. */
-  #add(subject: string, traits: readonly string[], mask = 1n): boolean {
+  /** Returns whether a trait is new for the subject, or comes with a new one of the `variants`. */
+  #add(subject: string, traits: readonly string[], variants = 1n): boolean {
     const seen = this.#seen.get(subject) ?? new Map<string, bigint>();
     this.#seen.set(subject, seen);
     let isNew = false;
     for (const trait of traits) {
       const known = seen.get(trait);
-      const hasNoNewVariant = known === mask || (known !== undefined && (known | mask) === known);
+      const hasNoNewVariant = known === variants || (known !== undefined && (known | variants) === known);
       if (hasNoNewVariant) continue;
-      seen.set(trait, known === undefined ? mask : known | mask);
+      seen.set(trait, known === undefined ? variants : known | variants);
       isNew = true;
     }
     return isNew;
@@ -111,6 +111,7 @@ export class SeenTraits {
     const recoveries = errors.map(({ bit, status }) => `${bit}/${status & RECOVERY_STATUSES}`);
     const stage = `${isOpen} ${recoveries.join()}`;
     const isApplicationError = errors.length > 0 && !errors[0]?.table;
+    // The application's own errors are not paired with flags.
     const flags = isApplicationError
       ? []
       : outlines.filter((outline) => isFlag(outline) || (isOpen && isLocal(outline)));
@@ -121,13 +122,15 @@ export class SeenTraits {
       ...flags,
     ];
 
-    // Each value counts by itself. The traits count for each stage of a recovery, and for each failed call.
+    // An outline is new only once. A trait is new again for each stage of a recovery and each failed call.
     let isNew = this.#add(`value ${isOpen}`, outlines);
     if (this.#add(stage, [...traits, `marks ${marks}`])) isNew = true;
-    for (const { call, doubt, handler, reactions, mask } of errors.flatMap(({ origins }) => origins)) {
+    for (const { call, doubt, handler, reactions, mask: variants } of errors.flatMap(
+      ({ origins }) => origins,
+    )) {
       const failedCall = `${stage} ${call?.site.id ?? ''} ${!doubt}`;
       const handling = `handler ${handler?.at.start ?? ''} ${reactions.length > 0}`;
-      if (this.#add(failedCall, [...traits, handling], mask)) isNew = true;
+      if (this.#add(failedCall, [...traits, handling], variants)) isNew = true;
     }
     return isNew;
   }

@@ -15,7 +15,7 @@ import type { Block, Instruction, IrFunction } from '../../ir/instructions.js';
 import { BEGIN_METHODS, CLIENT_METHODS } from '../../selection/relevance.js';
 import type { Interpreter } from '../interpreter.js';
 
-/** The steps for which a function keeps all such states. The call may really be unreachable. */
+/** For how many steps resumed states escape pruning. There is a limit, as the call may be unreachable. */
 const MAX_RESUMED_STEPS = 20_000;
 
 /** Whether an instruction begins a transaction, or calls a function of the project that may. */
@@ -49,7 +49,8 @@ export class UnreachedTransactions {
 
   /** Undefined if the function has no transaction left to reach, or the run does not look for one. */
   static in(interpreter: Interpreter, fn: IrFunction): UnreachedTransactions | undefined {
-    if (interpreter.isValuesOnly || interpreter.previous) return undefined;
+    const isSecondCall = interpreter.previous !== undefined;
+    if (interpreter.isValuesOnly || isSecondCall) return undefined;
     if (fn.at.file !== interpreter.project.linted.file) return undefined;
 
     const unreached = unreachedBlocksIn(interpreter)(fn);
