@@ -20,7 +20,7 @@ const storeOf = (interpreter: Interpreter, { state, receiver }: Invocation): Val
 /** The storages that have been given a store. */
 const storagesOf = oncePer<Interpreter, [], Set<Value>>(() => new Set());
 
-/** Runs code after which some storages have the stores that they had before. */
+/** Calls `run`, and then gives the storages back the stores that they had before it. */
 function restoring(state: State, storages: readonly Value[], run: () => Outcome[]): Outcome[] {
   const before = storages.map((storage) => [storage, state.heap.get(storage)] as const);
   const outcomes = run();

@@ -30,6 +30,7 @@ const OPTIONS = new Map<string | undefined, Partial<Service>>([
   ['proxy', { injection: 'proxy' }],
 ]);
 
+/** What a value such as `Lifetime.SINGLETON` or `'singleton'` sets. Any other makes the lifetime unknown. */
 const optionOf = (value: Value | undefined): Partial<Service> =>
   OPTIONS.get((constantTextOf(value) ?? libraryNameOf(value)?.split('.').at(-1))?.toLowerCase()) ?? {
     lifetime: undefined,
@@ -59,14 +60,14 @@ const drafting =
 const resolver = (kind: Service['kind']): Method =>
   drafting((call) => ({ kind, target: call.args[0], injection: undefined, ...optionsIn(call, 1) }));
 
-/** A method of a resolver gives a changed copy. */
+/** A method of awilix's resolver, which gives a changed copy. Without `parts`, its argument says what. */
 const configuring = (parts?: Partial<Service>): Method =>
   drafting(({ args }, draft) => {
     const changed = parts ?? optionOf(args[0]);
     return { ...draft, ...changed, ...('lifetime' in changed && { isFinal: true }) };
   });
 
-/** A binding is changed in place. */
+/** A method that sets the scope of inversify's binding, in place. */
 const scoping =
   (lifetime: Service['lifetime']): Method =>
   (interpreter, { receiver }) => {
@@ -83,6 +84,7 @@ const binding =
     const service = { ...draft, kind, target: args[0] ?? draft.target };
     // Code that keeps the binding or passes it on may give it another scope.
     if (service.lifetime === 'transient' && !code?.isDiscarded) service.lifetime = undefined;
+    // An alias keeps no instance of its own.
     if (kind === 'alias') service.lifetime = 'transient';
     draftsOf(interpreter).set(result, service);
     register(interpreter, state, draft.target, service);

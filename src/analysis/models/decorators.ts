@@ -25,8 +25,8 @@ function resultOf(
 }
 
 /**
- * What a decorator puts in the place of a method. Only a legacy decorator that has a third parameter can
- * replace it.
+ * What a decorator puts in the place of a method. One with three parameters is a legacy decorator, which
+ * changes or returns the descriptor. One with fewer is called as a standard decorator.
  */
 function replacementOf(
   interpreter: Interpreter,
@@ -53,11 +53,8 @@ function replacementOf(
   return result && value && returning(result.state, value);
 }
 
-/**
- * The names under which a wrapper has captured the method. The functions that use them lead to what the
- * method does.
- */
-function namesOf(interpreter: Interpreter, state: State, wrapper: Closure, method: Value): string[] {
+/** The names under which a wrapper has captured the method. A function that uses one may call the method. */
+function capturedNamesOf(interpreter: Interpreter, state: State, wrapper: Closure, method: Value): string[] {
   const cells = capturedCells(interpreter.values, wrapper);
   return [...wrapper.fn.captures].flatMap(({ name }, index) =>
     cells[index] && state.get(cells[index])?.items[0] === method ? name : [],
@@ -91,8 +88,8 @@ export const decorateMethod: Native = (interpreter, { state, site, args }) => {
   const { state: after, value: wrapper } = replacement ?? {};
   const owner = after?.get(target);
   if (!after || !owner || wrapper?.kind !== 'closure') return unchanged;
-  // A method that has gone through unknown code is better analysed as it is written.
-  const names = namesOf(interpreter, after, wrapper, method);
+  // A wrapper that has not captured the method has passed it through unknown code. The method is then kept.
+  const names = capturedNamesOf(interpreter, after, wrapper, method);
   if (names.length === 0) return unchanged;
 
   interpreter.project.receive(wrapper.fn.at.file, names);

@@ -1,6 +1,6 @@
 /*
- * `ROWS.filter((row) => row.code === error.code)`. As a loop, it would take each error that has found its row
- * through all later rows.
+ * Filters a table by an error, as in `ROWS.filter((row) => row.code === error.code)`. A loop would fork at each
+ * row, and test all later rows on every path. Here each row is tested once, for all variants.
  */
 import { MAX_ROWS } from '../coverage-limits.js';
 import { variantsOf } from '../domain/errors.js';
@@ -41,6 +41,7 @@ function variantsAccepting(
     accepted |= variantsIn(yes);
     rejected |= variantsIn(no);
   }
+  // If a variant can go either way, something other than the error decides.
   return accepted & rejected ? undefined : accepted;
 }
 

@@ -57,7 +57,7 @@ const moduleOf = onceByKey((library: Library) =>
   }),
 );
 
-const WRITTEN = new Map(
+const JAVASCRIPT_MODELS = new Map(
   SOURCES.flatMap((library) =>
     Object.entries(library.exports).map(([key, name]) => [key, { library, name }] as const),
   ),
@@ -71,7 +71,7 @@ const withLodashAsOnePackage = (key: string): string =>
 
 function find(given: string): Model | undefined {
   const key = withLodashAsOnePackage(given);
-  const written = WRITTEN.get(key);
+  const written = JAVASCRIPT_MODELS.get(key);
   if (written) return { module: moduleOf(written.library), name: written.name };
   if (key === DECORATE_METHOD) return decorateMethod;
   // A Fastify plugin gets its instance as an argument, so the receiver may be unknown.
@@ -111,6 +111,6 @@ export const modelsFor = (settings: Settings): Models => ({
   isSurfacing: (path) => isNamed(path, settings.surface),
 });
 
-/** Whether a place is in the model of a package that may run functions in turn, as opposed to a built-in. */
+/** Whether a place is in the model of a package that may make calls wait for each other, as a lock does. */
 export const isLibraryModel = ({ file }: Location): boolean =>
   LIBRARIES.some((library) => !library.isParallel && file === fileOf(library));

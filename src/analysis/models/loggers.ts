@@ -51,7 +51,7 @@ export function isLoggingLibrary(library: string): boolean {
   return known ? member?.startsWith(known.onlyExport ?? '') === true : BUILT_INS.test(library);
 }
 
-/** An instruction has the same path on every execution. */
+/** Cached by the identity of the path, which is the same array on every execution of an instruction. */
 const isLoggingPath = oncePer(looksLikeLogging);
 
 /**

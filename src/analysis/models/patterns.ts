@@ -15,8 +15,8 @@ import { computing } from './intrinsics.js';
 const MEMBER = /^ts-pattern:(?:P|Pattern)\.(?:(.+)\.)?(\w+)$/;
 
 /**
- * The hidden fields of the object that a call such as `P.string.endsWith('X')` gives: `endsWith`, and
- * `P.string`. Its items are the arguments.
+ * The hidden fields of a pattern that a call has made. For `P.string.endsWith('X')`, the operator is
+ * `endsWith`, the base is `P.string`, and the object's items are the arguments.
  */
 const OPERATOR = '[operator]';
 const BASE = '[base]';
@@ -52,12 +52,13 @@ function mayMatchUndefined(interpreter: Interpreter, state: State, lazyPattern: 
   const parts = object?.items ?? [];
   if (name === 'union') return parts.some(mayMatch);
   if (name === 'intersection') return parts.every(mayMatch);
+  // In `P.select(name, pattern)`, the optional name is skipped.
   return name === 'select' && parts.slice(constantTextOf(parts[0]) === undefined ? 0 : 1).every(mayMatch);
 }
 
 /**
- * A pattern for a field matches only if the key exists, unless it is `P.optional()`. That takes a test of
- * its own only if the pattern could match the `undefined` that is read from an absent key.
+ * Whether a field's pattern needs a separate test that the key exists. ts-pattern requires the key, except
+ * for `P.optional()`. Most patterns imply it, because they do not match the `undefined` of an absent key.
  */
 const dependsOnKey = (interpreter: Interpreter, state: State, pattern: Value): boolean =>
   constantTextOf(state.get(interpreter.force(state, pattern))?.fields.get(OPERATOR)) !== 'optional' &&
@@ -75,6 +76,7 @@ class Matcher {
     const { interpreter } = this;
     const { site } = this.call;
     return (state) =>
+      // `assume` gives the path on which the condition is true first.
       assume(interpreter, state, condition, site.child(condition, site.at)).flatMap((path, index) =>
         path ? returning(path, interpreter.values.constant(index === 0)) : [],
       );
@@ -178,6 +180,7 @@ class Matcher {
     const base = fields.get(BASE);
     if (!base) return this.#operator(name, items);
     if (name === 'optional') return this.#operator(name, [base]);
+    // A union of one pattern matches just that pattern.
     const [first, second] = [this.#operator('union', [base]), this.#operator(name, items)];
     return first && second && this.#while(true, [first, second]);
   }

@@ -153,7 +153,7 @@ const construct: Native = (interpreter, call) => {
   const args = ['resolve', 'reject'].map((name) =>
     values.bound(values.library(`deferred.${name}`), deferred),
   );
-  const before = state.last;
+  const lastBeforeExecutor = state.last;
   state.last = undefined;
   const inner = innerCall(interpreter, call, site.child(construct, site.at), args);
   return interpreter.call(call.args[0] ?? values.undefined, inner).flatMap((outcome) => {
@@ -161,7 +161,7 @@ const construct: Native = (interpreter, call) => {
     const object = after.get(deferred) ?? heapObject('deferred');
     const settlement = object.items[0];
     const operation = observe(after, deferred) ?? after.last;
-    after.last = before;
+    after.last = lastBeforeExecutor;
     if (settlement || isThrow) {
       return returning(
         after,
@@ -179,8 +179,11 @@ const construct: Native = (interpreter, call) => {
       return assumeExit(interpreter, { state: after, site });
     }
 
+    // An executor that takes only `resolve` cannot reject, unless it has started an operation.
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
+    // On a deferred promise, `isOpen` says that it waits for an operation, and `isExact` that it cannot
+    // reject.
     const unsettled = { ...object, isOpen: operation !== undefined, isExact: !canReject };
     after.set(
       deferred,
@@ -233,6 +236,7 @@ const settle =
 
 const settled = (isRejected: boolean): Native =>
   computing((interpreter, { state, site }, value) => {
+    // `Promise.resolve(unknownCall())` gives its argument, which may already be a promise.
     if (isRejected) onThrow(interpreter, state, value, site);
     else if (value.kind === 'term' && value.op === 'call') return value;
     return toPromise(
@@ -261,7 +265,8 @@ export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
   ],
   [
     'observe',
-    // Only the winner of a race is awaited, so a timer that can only reject has thrown nothing yet.
+    // Marks a promise as awaited, without throwing. Only the winner of a race is really awaited, so on a path
+    // without errors, the error of a timer that can only reject is dropped.
     (interpreter, call) => {
       const [promise = interpreter.values.undefined] = call.args;
       const { errors } = call.state;

@@ -47,14 +47,14 @@ function innermost(state: State, value: Value): Value {
   return object?.kind === 'deferred' && object.items[0] ? innermost(state, object.items[0]) : value;
 }
 
-/** Whether it is known that a promise is fulfilled. One of unknown code may only ever be rejected. */
+/** Whether a promise is known to be fulfilled. One that comes from unknown code may instead always reject. */
 function isFulfilled(state: State, promise: Value): boolean {
   const value = innermost(state, promise);
   if (value.kind === 'term') return promise.kind !== 'term' && value.op !== 'await' && !isCallResult(value);
   return value.kind !== 'promise' && state.get(value)?.kind !== 'deferred';
 }
 
-/** An operation runs at once, so one that is still pending has already left its phase. */
+/** The analysis runs an operation at once, so while it is pending, its session is already in this phase. */
 const PHASE_WHILE_PENDING: Partial<Record<Operation, Phase>> = {
   send: 'open',
   sendOffsets: 'open',
@@ -96,10 +96,11 @@ const finishRace: Native = computing((interpreter, call, promises, winner): Outc
 
   // An operation has lost against something else, such as a timer.
   return runTimer(interpreter, call, winner).flatMap((state) => {
-    const isKnown = isFulfilled(state, winner);
+    const isSureToFulfil = isFulfilled(state, winner);
     const outcomes = awaitValue(interpreter, state, winner, call);
     for (const outcome of outcomes) {
-      if (!outcome.isThrow && !isKnown) continue;
+      // An unknown winner may always reject, so its fulfilment does not show that the code has given up.
+      if (!outcome.isThrow && !isSureToFulfil) continue;
       for (const loser of losers) giveUp(interpreter, outcome.state, loser);
     }
     return outcomes;

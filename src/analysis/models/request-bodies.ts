@@ -20,7 +20,7 @@ export function noteBodyListener(
   }
 }
 
-/** Whether a value is such a promise, `c.req.json()`, or a chunk in `for await (const chunk of request)`. */
+/** Whether a value is one of `streamed`, `c.req.json()`, or a chunk in `for await (const chunk of req)`. */
 export function isRequestBody(value: Value): boolean {
   if (value.kind !== 'term' || !isArgument(value)) return streamed.has(value);
   const method = ownersOf(value).map(fieldNameOf).find(Boolean);

@@ -19,7 +19,7 @@ import { allocate } from '../engine/collections.js';
 import { transactingMembersOf } from '../engine/entry-points/dependencies.js';
 import { runForValues } from '../engine/entry-points/invoke.js';
 import { isComputed, nameOf } from '../engine/keys.js';
-import { outerCall, type Interpreter } from '../engine/interpreter.js';
+import { isAfterFailure, outerCall, type Interpreter } from '../engine/interpreter.js';
 import { classOfShape, patch } from '../engine/objects.js';
 import { resolveType } from '../engine/shapes.js';
 import { publish } from '../engine/shared-state.js';
@@ -66,6 +66,7 @@ export function register(interpreter: Interpreter, state: State, token: Value, s
   const key = registryKeyOf(interpreter.force(state, token));
   const known = servicesOf(interpreter).get(key);
   if (service.target && !state.hasTransactionOrError) publish(interpreter, state, [service.target]);
+  // A registration that holds only on this path, or that conflicts with another, makes the service unknown.
   if (state.hasTransactionOrError || (known && known.target !== service.target)) {
     servicesOf(interpreter).set(key, { ...service, target: undefined });
   } else if (known) {
@@ -101,8 +102,8 @@ function argumentsFor(
   const { values } = interpreter;
   const { names, parameterNames } = target.fn;
   if (injection === 'proxy') {
-    // What it names is resolved now, so that the call is seen to pass it on. The rest is resolved when it is
-    // read.
+    // The services whose names the function mentions are resolved now, so that the call is seen to pass them.
+    // Any other is resolved when it is read, through the cradle that is spread into the argument.
     const fields = new Map<string, Value>([['[...base]', values.library('awilix:cradle')]]);
     for (const name of names) {
       const dependency = resolve(interpreter, state, values.constant(name), site);
@@ -153,7 +154,7 @@ function make(
   service.isResolving = false;
   if (!made) return undefined;
   state.replaceHeap(new Map(made.state.heap));
-  // A lifecycle hook may connect a new producer.
+  // A lifecycle hook may connect a producer that the service has created, so its set-up stage is unknown.
   state.sessions = made.state.sessions.map((session) =>
     state.sessions.includes(session) ? session : { ...session, setup: undefined },
   );
@@ -164,7 +165,7 @@ function make(
 const isDeclaredSingleton = ({ fn }: Closure): boolean =>
   fn.decorators.some(({ specifier, name }) => specifier === 'tsyringe' && name === 'singleton');
 
-/** A class is its own token. It may be registered under another, or in a file that the run has not read. */
+/** The classes that are resolved without a known registration. Each is its own token. */
 const implicitServices = oncePer<Interpreter, [], Map<Value, Service>>(() => new Map());
 
 function serviceOfClass(interpreter: Interpreter, target: Closure): Service {
@@ -217,7 +218,7 @@ function resolveAlias(
   target: Value,
   from: Site,
 ): Value | undefined {
-  // An alias with a lifetime of its own keeps what it has resolved.
+  // An alias with a lifetime of its own caches what it has resolved, which is not modelled.
   if (alias.lifetime !== 'transient') return undefined;
   const isAliasOfAlias = servicesOf(interpreter).get(registryKeyOf(target))?.kind === 'alias';
   return isAliasOfAlias ? undefined : resolve(interpreter, state, target, from);
@@ -264,7 +265,7 @@ export function resolve(
 
   const lifetime = lifetimeOf(interpreter, state, service, target);
   // Without a known lifetime, the service may be the old instance or a new one after a failure.
-  if (!lifetime && (interpreter.previous ?? state.errors.length > 0)) return undefined;
+  if (!lifetime && isAfterFailure(interpreter, state)) return undefined;
   const site = from.child(service, from.at);
   if (lifetime === 'transient') return make(interpreter, state, service, target, site);
   if (lifetime === 'scoped') {

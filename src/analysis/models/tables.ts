@@ -30,10 +30,10 @@ function converted(
 export function foldedMethod(interpreter: Interpreter, call: Invocation): Value | undefined {
   const { state, site, receiver, args, method: name = '' } = call;
   if (args.length === 0) return converted(interpreter, call, name, receiver);
-  const [text, part] = [receiver, args[0]].map(constantTextOf);
+  const [receiverText, argumentText] = [receiver, args[0]].map(constantTextOf);
   if (
     receiver.kind === 'term' ||
-    part === undefined ||
+    argumentText === undefined ||
     args.length > 1 ||
     !isTableCode(interpreter, state, call)
   ) {
@@ -46,15 +46,17 @@ export function foldedMethod(interpreter: Interpreter, call: Invocation): Value 
     list?.isExact &&
     list.items.every((item) => item.kind === 'constant' && !isNullish(item))
   ) {
-    return interpreter.values.constant(list.items.map(nameOf).join(part));
+    return interpreter.values.constant(list.items.map(nameOf).join(argumentText));
   }
 
-  if (text === undefined) return undefined;
+  if (receiverText === undefined) return undefined;
   if (name === 'includes' || name === 'startsWith' || name === 'endsWith') {
-    return interpreter.values.constant(text[name](part));
+    return interpreter.values.constant(receiverText[name](argumentText));
   }
   const items =
-    name === 'split' ? text.split(part).map((word) => interpreter.values.constant(word)) : undefined;
+    name === 'split'
+      ? receiverText.split(argumentText).map((word) => interpreter.values.constant(word))
+      : undefined;
   return items && allocate(interpreter, state, site, heapObject('list', { items }));
 }
 

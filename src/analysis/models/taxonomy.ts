@@ -97,9 +97,11 @@ function callByError(
   key: Value,
 ): Outcome[] {
   const position = call.args.indexOf(key);
+  // Stands for the answer of a look-up that throws. Such a path is not followed.
   const thrown = interpreter.values.term('unknown');
   const answerFor = (candidate: Primitive): Value =>
     answer(interpreter, lookUp, args.with(position, candidate)) ?? thrown;
+  // No row has an empty name, so this is the answer for any unknown key.
   const absent = answerFor('');
 
   const id = [lookUp.name, ...args].join();
@@ -128,11 +130,11 @@ export function findTaxonomyFunction(name: string): Native | undefined {
     computing((interpreter, call) => {
       const given = call.args.map((arg) => interpreter.force(call.state, arg));
       const args = given.map((arg) => (arg.kind === 'constant' ? arg.value : undefined));
-      const [key, other] = [
+      const [key, secondUnknown] = [
         ...given.filter(({ kind }) => kind !== 'constant'),
         ...(call.rest ? [call.rest] : []),
       ];
-      if (key && !other && isErrorKey(key)) return callByError(interpreter, call, lookUp, args, key);
+      if (key && !secondUnknown && isErrorKey(key)) return callByError(interpreter, call, lookUp, args, key);
       const known = key ? undefined : answer(interpreter, lookUp, args);
       // The answer may depend on the error that is being handled, so a branch on it is uncertain.
       return (

@@ -20,8 +20,9 @@ const isAssertion = oncePer((fn: IrFunction): boolean => {
 });
 
 /**
- * Whether a path with an error asserts something else, such as the settings of a new producer. That is
- * assumed to hold, since a path does not fail twice. A count or a deadline may be what ends a retry.
+ * Whether a path with an error calls an assertion about something else, such as the settings of a new
+ * producer. It is assumed to pass, since a path does not fail twice. An assertion about a counter or the time
+ * is excluded, because it may be what ends a retry.
  */
 export const isUnrelatedAssertion = (
   interpreter: Interpreter,

@@ -47,7 +47,7 @@ function textsAt(path: readonly string[], module: IrModule): string[] {
   const all = nodesOf(module.main, module).flatMap(definitionsBy);
   const named = (name: string | undefined): Definition[] =>
     all.filter((definition) => definition.name === name);
-  // Two enums may both have a member `Failed`.
+  // Two enums may both have a member `Failed`, so it must lie inside each owner whose definition is found.
   const owners = path.slice(0, -1).map(named);
   const isInOwners = ({ at }: Definition): boolean =>
     owners.every((found) => found.length === 0 || found.some((owner) => contains(owner.at, at)));
@@ -81,7 +81,7 @@ export function eventInArgument({ value, at }: Item, module: IrModule, scope: An
  * number of parts, so `order.*` matches `order.failed`, and neither `mail.failed` nor `order.item.failed`.
  */
 export function matchesPattern(pattern: string, name: string): boolean {
-  // Escapes the punctuation, and then translates the wildcards. `**` takes the dot beside it along.
+  // Escapes the punctuation, and then translates the wildcards. `**` includes the dot beside it.
   const source = pattern
     .replace(/[^\w*]/g, '\\$&')
     .replace(/\\\.\*\*|\*\*\\\.|\*\*|\*/g, (wildcard) => (wildcard === '*' ? '[^.]*' : '.*'));

@@ -21,8 +21,8 @@ export function codeKindOf(
   if (!frame || frame.codeKind === 'linted') {
     return isModelCode(fn.at) || state.sessions.some(isActive) ? 'linted' : 'imported';
   }
-  const isDropped = fn.isAsync && !isModelCode(fn.at) && code?.isDiscarded === true && !code.isAwaited;
-  return isDropped && !state.sessions.some(isActive) ? 'unawaited' : frame.codeKind;
+  const isUnawaited = fn.isAsync && !isModelCode(fn.at) && code?.isDiscarded === true && !code.isAwaited;
+  return isUnawaited && !state.sessions.some(isActive) ? 'unawaited' : frame.codeKind;
 }
 
 /** The sites of the unawaited calls that a path without an error has executed. */
@@ -61,16 +61,16 @@ export function applyContract(interpreter: Interpreter, state: State, frame: Fra
   if (state.sessions.some(({ phase }) => phase === 'open') || !isUnderContract(interpreter, state, frame)) {
     return;
   }
-  const isInside = (site: Site | undefined): boolean =>
+  const isInImportedCall = (site: Site | undefined): boolean =>
     site?.chain.includes(frame.site) === true && site.at.file !== interpreter.project.linted.file;
   state.updateErrors((error) => {
     const isApplicationError = !error.table;
     const isDropped =
-      isApplicationError && error.origins.every(({ site, commit }) => commit && isInside(site));
+      isApplicationError && error.origins.every(({ site, commit }) => commit && isInImportedCall(site));
     return isDropped ? undefined : error;
   });
 
-  const last = state.sessions.findLast(({ begin }) => isInside(begin));
+  const last = state.sessions.findLast(({ begin }) => isInImportedCall(begin));
   if (last && state.sessions.length > 1) {
     state.sessions = state.sessions.filter(
       (session) =>

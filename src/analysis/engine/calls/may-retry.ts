@@ -20,11 +20,14 @@ const handlersIn = (functions: readonly IrFunction[]): Location[] =>
     ...instructionsOf(functions, 'call').flatMap((call) => (calleeNameOf(call) === 'catch' ? call.args : [])),
   ].map(({ at }) => at);
 
-/** A queue's `next()` calls itself too, but has neither a parameter nor a closure to hold the same task. */
+/**
+ * Whether a function calls itself and may hold the same task, in a parameter or a captured variable. A
+ * queue's `next()` calls itself too, but has neither.
+ */
 const mayRecurseWithTask = ({ name = '', names, parameters, depth }: IrFunction): boolean =>
   names.has(name) && (parameters.length > 0 || depth > 1);
 
-/** A callee that cannot be read is judged by its name, and by that of its package. */
+/** Whether a callee has no readable source, and its name or that of its package suggests a retry. */
 const callsRetryLibrary = (interpreter: Interpreter, call: Call, { imports }: IrModule): boolean =>
   [...call.path, imports.get(call.path[0] ?? '')?.specifier ?? ''].some(looksLikeRetrying) &&
   functionsNamed(interpreter, call).length === 0;
@@ -54,6 +57,7 @@ export function mayRetry(
   { state, args }: Invocation,
 ): boolean {
   const method = fieldOf(interpreter, state, receiver, name);
+  // Without its source, a retry cannot be ruled out.
   if (method?.kind !== 'closure') return true;
   const callbacks = args.flatMap((arg, index) => (isFunction(arg) ? [method.fn.parameterNames[index]] : []));
   return mayReach(interpreter, [method.fn], ({ code, fn, module }, reached) => {

@@ -22,7 +22,10 @@ export function modulesBehind(local: string, module: IrModule, { root, parser }:
     .flatMap((file) => loadModule(file, parser) ?? []);
 }
 
-/** In `subscribe({ next, error, complete })`, the last two get no values, and no other code calls them. */
+/**
+ * Whether a function is `error` or `complete` in `subscribe({ next, error, complete })`. These get none of
+ * the stream's values, and no other code calls them.
+ */
 export function isEndOfStream({ fn, module }: Code): boolean {
   if (fn.name !== 'error' && fn.name !== 'complete') return false;
   return find(module, 'closure', fn)

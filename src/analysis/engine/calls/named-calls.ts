@@ -16,11 +16,14 @@ export function verdictOf(
   call: Invocation,
   path: readonly string[],
 ): Term | undefined {
-  const [error = call.receiver, other] = call.args;
+  // Without arguments, the receiver is tested, as in `error.isAbortable()`.
+  const [error = call.receiver, errorKind] = call.args;
   // `KafkaTimeoutError.isError(error)` and `errorIs(error, Abortable)` ask what `isAbortable(error)` does.
-  const asked = other ? errorAskedFor(path, wordOf(other)) : STATIC_ERROR_TEST.exec(path.join('.'))?.[1];
-  const name = asked ? `is${asked}` : (path.at(-1) ?? '');
-  const isClassifier = asked ?? (!other && looksLikeClassifier(name));
+  const askedKind = errorKind
+    ? errorAskedFor(path, wordOf(errorKind))
+    : STATIC_ERROR_TEST.exec(path.join('.'))?.[1];
+  const name = askedKind ? `is${askedKind}` : (path.at(-1) ?? '');
+  const isClassifier = askedKind !== undefined || (!errorKind && looksLikeClassifier(name));
   if (!isErrorPath(error) || call.code?.isDiscarded || !isClassifier) return undefined;
   const verdict = interpreter.values.term('verdict', [error, callee], { name });
   interpreter.events.tested(call.state, verdict, call.site, false);

@@ -58,12 +58,12 @@ export class Observers {
   /** The listeners and helpers that have been read, so that a recursion ends. */
   readonly #visited = new Set<Node>();
 
-  /** @param isEvent - Only an event is followed into other files. */
+  /** @param crossesFiles - Whether values are followed into other files, as is done only for an event. */
   constructor(
     private readonly interpreter: Interpreter,
-    isEvent: boolean,
+    crossesFiles: boolean,
   ) {
-    this.#references = new References(interpreter.project, isEvent);
+    this.#references = new References(interpreter.project, crossesFiles);
   }
 
   /** Where `observe` has last found a listener, a reader or an escape. */
@@ -72,7 +72,7 @@ export class Observers {
     return code && 'at' in code && code.at !== fn?.at ? code.at : undefined;
   }
 
-  /** The package or the global that a value comes from, such as `events` for an instance of a subclass. */
+  /** The package or the global that a value comes from, such as `events`. Empty if that is unknown. */
   libraryOf(value: Node | undefined, depth = 0): string {
     const { code, sources } =
       (depth < MAX_LIBRARY_DEPTH ? this.#references.definitionOf(value) : undefined) ?? {};
@@ -98,7 +98,7 @@ export class Observers {
     if (code.op !== 'call') return false;
     if (this.interpreter.models.isDeclaredLogger(code.path)) return true;
     if (module.functions.some(({ name }) => name === calleeNameOf(code))) return false;
-    // A health service has a `setStatus` too.
+    // A tracer's span has a `setStatus`, but so has a health service, which other code reads.
     return (
       calleeNameOf(code) !== 'setStatus' &&
       this.interpreter.models.isLogger(code.path, `${this.libraryOf(node)}:`) &&
@@ -123,6 +123,7 @@ export class Observers {
   /** Follows what is computed from written data, until it is logged. */
   readonly #followData = (user: Node, { node, keys }: Holder): Flow => {
     const { code } = user;
+    // A store counts as a use only if the data is its key.
     if (this.#isLogger(user) || (code.op === 'store' && user.sources.get(code.key) !== node)) return HARMLESS;
     if (this.#isPure(user)) return [{ node: user, keys: [] }];
     if (code.op !== 'call') return OBSERVED;
@@ -156,6 +157,7 @@ export class Observers {
     { keys }: Holder,
     emitter: Node,
   ): boolean {
+    // `keys` leads to the emitter, and is empty for the emitter itself. An unknown key may be the one.
     const isReplaced = (constantKeyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
     const stored = this.#references.definitionOf(sources.get(code.from));
     const storesEmitter = keys.length > 1 ? stored?.code.op === 'object' : stored === emitter;
@@ -186,6 +188,7 @@ export class Observers {
     { node, keys }: Holder,
     isEvent: (name: string) => boolean,
   ): Flow {
+    // Neither the constructor of the base class nor a logger is taken to add a listener.
     if (code.form === 'super' || this.#isLogger(user)) return HARMLESS;
     const method = constantKeyOf(code.callee);
     // Only a named method of the emitter itself is understood.
@@ -247,7 +250,7 @@ export class Observers {
     }
     if (calleeNameOf(code) !== 'emit') return true;
 
-    // An `error` event throws if it has no listener.
+    // An `error` event throws if it has no listener, and an event with an unknown name may be that one.
     const name = event ?? constantKeyOf(code.args[0]?.value) ?? 'error';
     if (name === 'error') return true;
     const isOverridden =
@@ -284,6 +287,7 @@ export function isUnobserved(
 ): boolean {
   const method = code.op === 'call' ? calleeNameOf(code) : undefined;
   const isClose = CLOSING.includes(method ?? '');
+  // An instruction without a method is an assignment.
   const isEffect = method === undefined || method === 'emit' || isClose || CHANGING.test(method);
   const module = isEffect ? interpreter.project.moduleOf(code.at.file) : undefined;
   if (!module || !frame) return false;

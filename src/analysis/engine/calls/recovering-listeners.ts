@@ -58,11 +58,11 @@ interface Listener {
   readonly kind: 'call' | 'subscriber' | 'decorator' | 'queue-decorator';
   readonly event: EventName;
   readonly functions: readonly Code[];
-  /** It is taken to recover, whatever its functions do. */
-  readonly isTrusted?: boolean;
+  /** It counts as a recovery, whatever its functions do. */
+  readonly isAssumedToRecover?: boolean;
 }
 
-type ListenerCode = Pick<Listener, 'functions' | 'isTrusted'>;
+type ListenerCode = Pick<Listener, 'functions' | 'isAssumedToRecover'>;
 
 /** Whether some code may wait for the function of that name, and then act. */
 const hasWaitingCaller = (name: string, { file }: IrModule, { root, parser }: AnalysisScope): boolean =>
@@ -73,8 +73,8 @@ const hasWaitingCaller = (name: string, { file }: IrModule, { root, parser }: An
     );
 
 /**
- * The function that has `once(events, 'failed')` is a listener. At the top level, the callback of its
- * `then()` is. Any other code that follows may recover, and so may a `throw`.
+ * The listener of `once(events, 'failed')`: the function that contains the call or, at the top level, the
+ * callback of its `then()`. It is taken to recover if other code continues after it, or if it may throw.
  */
 function waiterOf(call: Call, module: IrModule, scope: AnalysisScope): ListenerCode {
   const fn = module.functions.findLast(({ at }) => contains(at, call.at)) ?? module.main;
@@ -83,9 +83,10 @@ function waiterOf(call: Call, module: IrModule, scope: AnalysisScope): ListenerC
   const functions = waiters.map((waiter) => ({ module, fn: waiter }));
 
   const nodes = nodesReachedFrom(functions, scope);
-  const isWaitedFor = fn.depth > 0 ? !fn.name || hasWaitingCaller(fn.name, module, scope) : chain.isAwaited;
-  const mayRecover = isWaitedFor || nodes.length === 0 || nodes.some(({ code }) => code.op === 'throw');
-  return { functions, isTrusted: mayRecover };
+  const mayBeContinued =
+    fn.depth > 0 ? !fn.name || hasWaitingCaller(fn.name, module, scope) : chain.isAwaited;
+  const mayRecover = mayBeContinued || nodes.length === 0 || nodes.some(({ code }) => code.op === 'throw');
+  return { functions, isAssumedToRecover: mayRecover };
 }
 
 /** The listener in an argument. It may be written as `() => …`, `restart` or `this.stop.bind(this)`. */
@@ -95,7 +96,7 @@ function listenerIn({ at }: Item, module: IrModule, scope: AnalysisScope): Liste
   const text = readSource(module.file)?.slice(at.start, at.end);
   const names = new Set(text?.match(/[\w$#]+/g));
   const functions = functionsNamed(names, module, scope);
-  return { functions, isTrusted: functions.length === 0 && [...names].some(isRecoveringName) };
+  return { functions, isAssumedToRecover: functions.length === 0 && [...names].some(isRecoveringName) };
 }
 
 /** The code that a subject's `next()` runs: the operators in `pipe()`, and the subscriber. */
@@ -125,7 +126,7 @@ function listenersAddedBy(call: Call, module: IrModule, scope: AnalysisScope): L
     return [{ kind: 'call', event: { text: awaited }, ...waiterOf(call, module, scope) }];
   }
   const event = eventInArgument(first, module, scope);
-  // As in `for (const signal of SIGNALS) process.on(signal, shutdown)`.
+  // An unknown event of the process is a signal: `for (const signal of SIGNALS) process.on(signal, stop)`.
   if (event.text === undefined && call.path[0] === 'process') return [];
   return [{ kind: 'call', event, ...listenerIn(second, module, scope) }];
 }
@@ -163,6 +164,7 @@ function hears({ kind, event }: Listener, emission: Emission): boolean {
   // A name is unknown, so only a constant can tell the events apart.
   if (constant === undefined) return true;
   if (emission.constant !== undefined) return constant === emission.constant;
+  // Only the listener has a constant. A decorator counts only if the emitting files mention that constant.
   const { files = [] } = emission;
   return kind !== 'decorator' || files.some((file) => mentions(readSource(file) ?? '', constant));
 }
@@ -227,7 +229,7 @@ export function hasRecoveringListener(emissions: readonly Emission[], linted: Li
       .flatMap((module) => listenersIn(module, linted))
       .filter((listener) => hears(listener, emission));
     const nodes = listeners.flatMap(({ functions }) => nodesReachedFrom(functions, linted));
-    if (listeners.some(({ isTrusted }) => isTrusted) || nodes.some(recovers)) return true;
+    if (listeners.some(({ isAssumedToRecover }) => isAssumedToRecover) || nodes.some(recovers)) return true;
 
     const following = [
       ...nodes.flatMap((node) => emissionsBy(node, linted)),

@@ -16,6 +16,7 @@ export const recomputationsOf = oncePer<Interpreter, [], Map<Value, boolean>>(()
 export const codeOf = oncePer((fn: IrFunction, { project }: Interpreter): string => {
   const module = project.moduleOf(fn.at.file);
   if (!module) return `${fn.at.file}:${fn.at.start}`;
+  // Positions are removed from the printed IR, since they differ between the copies.
   const bodies = module.functions
     .filter(({ at }) => contains(fn.at, at))
     .map((inner) => printFunction(inner, module).replace(/@\d+|line \d+$|^ +\d+|\^/gm, ''));
@@ -25,8 +26,8 @@ export const codeOf = oncePer((fn: IrFunction, { project }: Interpreter): string
 const skippedCallbacks = oncePer<Interpreter, [], Map<Value, Set<IrFunction>>>(() => new Map());
 
 /**
- * Whether the callback of `orders.map(toMessage)` is skipped. Outside a transaction it always is. A second
- * attempt must then skip it too, or it would get another value for the same list.
+ * Whether the callback of `orders.map(toMessage)` is skipped. Outside a transaction it always is. After an
+ * error, it is skipped again until a new transaction begins, so that the same list gives the same value.
  */
 export function skipsCallback(interpreter: Interpreter, state: State, items: Value, fn: IrFunction): boolean {
   if (!state.hasTransactionOrError) {

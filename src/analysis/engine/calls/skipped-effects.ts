@@ -136,8 +136,8 @@ export function callbacksIn(state: State, value: Value, depth = 3): Value[] {
 }
 
 /**
- * Makes the contents of a collection unknown. If it was empty, they are not those that it had when an earlier
- * error was raised.
+ * Makes the contents of a collection unknown. If it was empty and the path has an error, also records that it
+ * was filled after that error, so that its contents do not count as the records of the failed attempt.
  */
 function fill(interpreter: Interpreter, state: State, address: Value, collection: HeapObject): void {
   if (state.errors.length > 0 && !collection.isOpen && isEmptyCollection(collection)) {
@@ -156,9 +156,9 @@ function allowOverrides(interpreter: Interpreter, state: State, address: Value):
 
 /**
  * Forgets the captured variables that a function assigns. The objects in its other captured variables are
- * added to `starts`, since it may change what they hold.
+ * added to `roots`, since it may change what they hold.
  */
-function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure, starts: Value[]): void {
+function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure, roots: Value[]): void {
   const { variables, computedKeys } = writesIn(interpreter, closure);
   for (const [index, address] of capturedCells(interpreter.values, closure).entries()) {
     const cell = state.heap.get(address);
@@ -166,7 +166,7 @@ function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure
     if (cell && variables[index] && isData(interpreter, state, value)) {
       state.set(address, { ...cell, items: [forgotten(interpreter, value, address)] });
     } else if (value?.kind === 'object') {
-      starts.push(value);
+      roots.push(value);
       if (computedKeys[index] && state.errors.length === 0) allowOverrides(interpreter, state, value);
       // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents
       // become unknown.
@@ -176,16 +176,16 @@ function forgetCaptured(interpreter: Interpreter, state: State, closure: Closure
   }
 }
 
-/** Forgets these fields of all that `starts` lead to and, if `resizes` is set, the collections among it. */
+/** Forgets these fields of all that `roots` lead to and, if `resizes` is set, the collections among it. */
 function forgetReachable(
   interpreter: Interpreter,
   state: State,
-  starts: readonly Value[],
+  roots: readonly Value[],
   fields: ReadonlySet<string>,
   resizes: boolean,
 ): void {
-  for (const start of starts) allowFields(interpreter, state, start, fields);
-  for (const address of reachable(interpreter.values, state, starts, 'local')) {
+  for (const root of roots) allowFields(interpreter, state, root, fields);
+  for (const address of reachable(interpreter.values, state, roots, 'local')) {
     const object = state.heap.get(address);
     if (object?.kind === 'record' || object?.kind === 'patch') {
       forgetFields(interpreter, state, address, (name) => fields.has(name));
@@ -211,14 +211,14 @@ export function forgetWrites(
   if (callee.kind !== 'closure') return;
 
   const closures = [...reachableFrom([callee], (caller) => calleesOf(interpreter, state, caller, given))];
-  const starts = [...given];
+  const roots = [...given];
   const fields = new Set<string>();
   let resizes = false;
   for (const closure of closures) {
     const writes = writesIn(interpreter, closure);
     for (const name of writes.fields) fields.add(name);
     resizes ||= writes.resizes;
-    forgetCaptured(interpreter, state, closure, starts);
+    forgetCaptured(interpreter, state, closure, roots);
   }
-  if (fields.size > 0 || resizes) forgetReachable(interpreter, state, starts, fields, resizes);
+  if (fields.size > 0 || resizes) forgetReachable(interpreter, state, roots, fields, resizes);
 }

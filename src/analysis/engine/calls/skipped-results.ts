@@ -19,7 +19,7 @@ const MAX_DEPTH = 4;
  */
 export function resultsOfCall(interpreter: Interpreter, state: State, call: Term): Outcome[] {
   const [first, ...args] = call.args;
-  // A call with constant arguments is wrapped in a second term.
+  // A term with a site only gives a result its identity. Its argument is the call itself (see `callUnknown`).
   if (call.site) return first?.kind === 'term' ? resultsOfCall(interpreter, state, first) : [];
   const callee = first && interpreter.force(state, first);
   if (callee?.kind !== 'closure' || callee.fn.isGenerator || interpreter.project.isTransacting(callee.fn)) {
@@ -49,8 +49,9 @@ export const skippedResults = (interpreter: Interpreter, state: State, value: Va
  */
 function resultsOfInstance(interpreter: Interpreter, current: State, value: Value): Outcome[] {
   const member = nameIn(value, 'field') ?? nameIn(value, 'method');
+  // For `id.value` and `id.toString()`, the owner is `id`. In a template, it is the value itself.
   const [, owner = value] = member === undefined ? [] : ownersOf(value);
-  // Unlike the `value` of an id, a field may hold only a default, which `config.load()` replaces.
+  // Only the fields of an id are read. Any other may hold just a default, which `config.load()` replaces.
   if (nameIn(value, 'field') !== undefined && !/^(?:value|uuid)$/.test(member ?? '')) return [];
   const receiver = readInstance(interpreter, current, owner) ?? owner;
   if (receiver.kind !== 'object') return [];

@@ -60,7 +60,7 @@ export function isTransparent(
   const isOutcome = isCallersOutcome(code, frame.closure.fn);
   if (isTracer) return isOutcome || code.isAwaited || state.hasTransactionOrError;
 
-  // Such a callback is no listener, so it may have parameters, as in `db.transaction((manager) => …)`.
+  // A scoped callback is no listener, so it may have parameters, as in `db.transaction((manager) => …)`.
   const isScope = isScopedCallback(callee, callback, call, code);
   if (!state.hasTransactionOrError && isScope && hasOwnTransaction(interpreter, callback)) {
     return code.isAwaited || !code.isDiscarded;
@@ -74,6 +74,7 @@ export function isTransparent(
   if (callback.kind !== 'closure' || callback.fn.parameters.length > 0) return false;
   const isAwaited = code.isAwaited || (!code.isDiscarded && isAwaitedByCaller(frame));
   if (!isAwaited) return false;
+  // The call must not register a handler. One that is awaited, and is not a library's, is assumed not to.
   const isUnknownAndAwaited = code.isAwaited && libraryNameOf(callee) === undefined;
   return isUnknownAndAwaited || registeredBy(interpreter, callee, call).length === 0;
 }

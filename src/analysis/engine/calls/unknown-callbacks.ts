@@ -63,17 +63,19 @@ export function runCallbacks(
 ): Outcome[] {
   const { state, site } = call;
   let outcomes = [returning(state, interpreter.values.undefined)];
-  const isFailing = mayReact(interpreter, call);
+  const mayReactToError = mayReact(interpreter, call);
   const { hasTransactionOrError } = state;
   const registrations = new Map(registered.map(({ handler, registration }) => [handler, registration]));
   for (const arg of union(call.args, [...registrations.keys()])) {
     const registration = registrations.get(arg);
-    const runsNow = isFunction(arg) && (isFailing || (hasTransactionOrError && isRelevant(interpreter, arg)));
+    const runsNow =
+      isFunction(arg) && (mayReactToError || (hasTransactionOrError && isRelevant(interpreter, arg)));
     if (!runsNow) forgetWrites(interpreter, state, arg);
     for (const callback of callbacksIn(state, arg)) forgetWrites(interpreter, state, callback);
 
     if (registration) publishMiddleware(interpreter, state, registration);
-    if (!runsNow || (registration && !isFailing)) {
+    // A registered handler is also called later, even if it runs now for the open transaction.
+    if (!runsNow || (registration && !mayReactToError)) {
       const isScheduled = interpreter.models.isScheduler(libraryNameOf(callee) ?? '');
       interpreter.expose(state, arg, { kind: 'callback', ...registration, isScheduled });
     }

@@ -14,9 +14,9 @@ import { calleeNameOf, callsUsing, executorsIn, instructionsOf } from '../../ir/
 import type { Interpreter, Invocation } from '../interpreter.js';
 
 interface Waiters {
-  /** The calls that use something from a collection of waiters. */
+  /** The calls that use a collection of waiters, or one of its elements. */
   readonly calls: ReadonlySet<Location>;
-  /** The names of the functions that settle their promises. */
+  /** The names under which a waiter may keep the functions that settle its promise. */
   readonly settlers: ReadonlySet<string | undefined>;
 }
 

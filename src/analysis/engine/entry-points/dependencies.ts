@@ -34,6 +34,7 @@ function partsOf(
   if (value.kind === 'bound') return unnamed([value.target, value.receiver, ...value.args]);
   if (value.kind === 'promise') return unnamed([value.value]);
   const object = state.get(value);
+  // Leaves out the variables of an outermost activation, such as a top level, whose site has no caller.
   const cells =
     value.kind === 'closure' && value.fn.depth > 1
       ? capturedCells(interpreter.values, value).filter(
@@ -126,6 +127,7 @@ export function notePassedDependencies(interpreter: Interpreter, callee: Closure
     if (members) {
       interpreter.project.receive(fn.at.file, [...members, ...(parameter === undefined ? [] : [parameter])]);
     }
+    // An argument that is no dependency leaves a gap, so that the others keep their positions.
     return members && arg;
   });
   if (dependencies.every((value) => value === undefined)) return false;

@@ -45,13 +45,13 @@ export class EntryPoints {
   readonly #kinds = new Map<Value, EntryKind>();
   readonly #activations = new Map<IrFunction, number>();
   /** Methods that become entry points only if no analysed code calls them. */
-  readonly #reserve: Entry[] = [];
+  readonly #internalMethods: Entry[] = [];
   /**
    * Template methods: functions of imported base classes that call a method which this module overrides,
    * where either of the two reaches a transaction. They are treated as this module's functions.
    */
   readonly #templates = new Set<IrFunction>();
-  /** The running entry point has not reached a transaction yet. */
+  /** The running entry point has not yet reached a transaction that is checked in its own file. */
   #isSearching = true;
 
   constructor(
@@ -71,6 +71,7 @@ export class EntryPoints {
   #withOwnSteps(run: () => void): void {
     const { interpreter, budget } = this;
     const { grant } = budget;
+    // A caller starts with few steps, and gets the reserve at a transaction. `- 1` keeps the reserve above 0.
     const search = budget.callerGrant('search') + 2 * interpreter.coverage.current.instructionCount;
     interpreter.stepsLeft = budget.role === 'owner' ? grant : Math.min(grant - 1, search);
     interpreter.reserve = grant - interpreter.stepsLeft;
@@ -104,7 +105,7 @@ export class EntryPoints {
 
     interpreter.stepsLeft += interpreter.reserve;
     interpreter.reserve = 0;
-    // Calls and tables measure their cost in steps, so it is left alone while there is plenty.
+    // Calls and tables measure their cost by `stepsLeft`, so steps are added only when it runs low.
     if (interpreter.stepsLeft > budget.grant / 2) return;
     for (const fn of interpreter.entered) {
       if (!isModelCode(fn.at)) interpreter.stepsLeft += budget.include(fn);
@@ -112,19 +113,20 @@ export class EntryPoints {
   }
 
   /** Whether a function is this module's and may perform an operation, or wraps one that is. */
-  #isOwn(state: State, value: Value, depth = MAX_WRAPPERS): boolean {
+  #isOwnRelevantFunction(state: State, value: Value, depth = MAX_WRAPPERS): boolean {
     const { interpreter, module } = this;
     if (value.kind === 'bound') {
-      return [value.target, ...value.args].some((part) => this.#isOwn(state, part, depth));
+      return [value.target, ...value.args].some((part) => this.#isOwnRelevantFunction(state, part, depth));
     }
     if (value.kind !== 'closure') return false;
     if (value.fn.at.file === module.file ? isRelevant(interpreter, value) : this.#templates.has(value.fn)) {
       return true;
     }
     const cells = value.fn.depth > 1 && depth > 0 ? capturedCells(interpreter.values, value) : [];
+    // A wrapper holds the function in a variable of its factory, and not in one of the top level.
     const local = cells.filter((_, index) => ([...value.fn.captures][index]?.depth ?? 0) > 0);
     return local.some((address) =>
-      state.get(address)?.items.some((item) => this.#isOwn(state, item, depth - 1)),
+      state.get(address)?.items.some((item) => this.#isOwnRelevantFunction(state, item, depth - 1)),
     );
   }
 
@@ -146,7 +148,7 @@ export class EntryPoints {
    * If a method has a framework's decorator, such as `@Post()`, the entry point as that framework calls it.
    * An unknown decorator or an interceptor may run any code first, so it counts as unknown middleware.
    */
-  #decorated(entry: Entry, { decorators, at, name: method = '' }: IrFunction): Entry | undefined {
+  #asDecoratedHandler(entry: Entry, { decorators, at, name: method = '' }: IrFunction): Entry | undefined {
     const { models, values, shared } = this.interpreter;
     const prototype = entry.receiver && shared.get(entry.receiver)?.prototype;
     const owner = prototype && shared.get(prototype)?.fields.get('constructor');
@@ -166,6 +168,7 @@ export class EntryPoints {
     );
     const isScheduled = decorators.some(({ specifier }) => models.isScheduler(`${specifier}:`));
     const queue = models.jobQueueOf(registrar);
+    // An unknown decorator or base class may react to a failed job. The method's place stands for it.
     const supervisor =
       queue && (isWrapped || hasUnknownBase(this.interpreter, prototype, queue)) ? at : undefined;
     if (queue && isSupervised(this.interpreter, entry.callee, queue, supervisor)) return undefined;
@@ -182,7 +185,7 @@ export class EntryPoints {
 
   /** If a framework or a platform calls an exported function, the entry point as that calls it. */
   #asHandler(entry: Entry, fn: IrFunction): Entry | undefined {
-    const decorated = this.#decorated(entry, fn);
+    const decorated = this.#asDecoratedHandler(entry, fn);
     if (decorated) return decorated;
     return isPlatformHandler(this.interpreter, entry.callee) ? { ...entry, kind: 'job' } : undefined;
   }
@@ -225,17 +228,17 @@ export class EntryPoints {
     if (count >= MAX_ACTIVATIONS) return;
 
     const isInternal = entry.kind === 'exported' && (fn.isPrivate || this.#isCalledMethod(entry, fn));
-    if (isInternal) this.#reserve.push(entry);
+    if (isInternal) this.#internalMethods.push(entry);
     else this.#queue.push(entry);
   }
 
   /**
-   * A handler from another file is an entry point too if this file registers it, because only this file shows
-   * that it is called repeatedly, or if this file supplies its error callback. Returns the place for its
-   * reports.
+   * Where to report the mistakes of a handler from another file. It is an entry point here only if this file
+   * registers it, and so shows that it is called repeatedly, or supplies its error callback. Undefined
+   * otherwise.
    */
   #placeOfImportedHandler(state: State, handler: Value, registration: Site): Location | undefined {
-    if (!isRelevant(this.interpreter, handler) || this.#isOwn(state, handler)) {
+    if (!isRelevant(this.interpreter, handler) || this.#isOwnRelevantFunction(state, handler)) {
       return undefined;
     }
     return registration.at.file === this.module.file
@@ -259,7 +262,12 @@ export class EntryPoints {
     }
 
     const found = reachable(interpreter.values, state, [value], 'data');
-    if (![...found].some((part) => this.#isOwn(state, part) || this.#isClass(state, part))) return;
+    if (
+      ![...found].some(
+        (part) => this.#isOwnRelevantFunction(state, part) || this.#isRelevantClass(state, part),
+      )
+    )
+      return;
     publish(interpreter, state, [value]);
     this.#addFunctionsIn(state, value, registration);
   }
@@ -267,9 +275,9 @@ export class EntryPoints {
   #addFunctionsIn(state: State, value: Value, registration: Omit<Registration, 'site'>): void {
     const visited = new Set<Value>();
     const add = (part: Value, receiver: Value | undefined): void => {
-      if (this.#isClass(state, part)) {
+      if (this.#isRelevantClass(state, part)) {
         this.#add({ callee: part, receiver: undefined, kind: 'exported' });
-      } else if (this.#isOwn(state, part) && closureOf(part)?.fn.kind !== 'constructor') {
+      } else if (this.#isOwnRelevantFunction(state, part) && closureOf(part)?.fn.kind !== 'constructor') {
         this.#add({
           callee: part,
           receiver: part.kind === 'closure' && part.fn.kind !== 'arrow' ? receiver : undefined,
@@ -340,13 +348,14 @@ export class EntryPoints {
   }
 
   /** Whether a value is a class of this module that has something to do with transactions. */
-  #isClass(state: State, value: Value): boolean {
+  #isRelevantClass(state: State, value: Value): boolean {
     if (value.kind !== 'closure' || value.fn.at.file !== this.module.file) return false;
     const prototype = state.get(value)?.fields.get('prototype');
-    if (!prototype) return isConstructorFunction(value.fn, this.module) && this.#isOwn(state, value);
+    if (!prototype)
+      return isConstructorFunction(value.fn, this.module) && this.#isOwnRelevantFunction(state, value);
     this.#addTemplates(state, value.fn, prototype);
     return [...reachable(this.interpreter.values, state, [prototype], 'data'), value].some((method) =>
-      this.#isOwn(state, method),
+      this.#isOwnRelevantFunction(state, method),
     );
   }
 
@@ -377,7 +386,8 @@ export class EntryPoints {
     if (!fn) return;
     const at = entry.at ?? (isModelCode(fn.at) ? this.#placeOfModelFunction(entry) : undefined);
     const site = at ? new Site(at).child(fn, fn.at) : new Site(fn.at);
-    const isNew = fn.kind === 'constructor' || this.#isClass(new State(interpreter.shared), entry.callee);
+    const isNew =
+      fn.kind === 'constructor' || this.#isRelevantClass(new State(interpreter.shared), entry.callee);
     // A constructor, and a function that receives a dependency, set up the other entry points.
     const isSetUp = isNew || entry.args !== undefined;
     if (!isSetUp && interpreter.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) return;
@@ -405,6 +415,7 @@ export class EntryPoints {
       if (isThrow) continue;
 
       for (const part of reachable(interpreter.values, state, [value], 'data')) {
+        // What an instance of a class holds does not count as returned.
         if (!state.get(value)?.prototype) interpreter.returned.add(part);
       }
       // The caller can call the functions that an entry point returns.
@@ -431,10 +442,11 @@ export class EntryPoints {
     for (const variable of module.variables.values()) {
       const value = interpreter.shared.get(cellOf(interpreter, site, variable))?.items[0];
       if (!value || !this.#hasUnusedFunction(state, value)) continue;
-      if (value.kind === 'object' || this.#isClass(state, value)) this.#exposeUnused(state, value);
+      if (value.kind === 'object' || this.#isRelevantClass(state, value)) this.#exposeUnused(state, value);
     }
-    for (const reserved of this.#reserve) {
-      if (!interpreter.entered.has(this.#functionOf(reserved) ?? module.main)) this.#queue.push(reserved);
+    for (const method of this.#internalMethods) {
+      const fn = this.#functionOf(method);
+      if (fn && !interpreter.entered.has(fn)) this.#queue.push(method);
       this.#drain();
     }
     this.#enterRest();
@@ -480,7 +492,7 @@ export class EntryPoints {
       (part) =>
         part.kind === 'closure' &&
         part.fn.kind !== 'constructor' &&
-        this.#isOwn(state, part) &&
+        this.#isOwnRelevantFunction(state, part) &&
         !this.interpreter.entered.has(part.fn) &&
         !part.fn.isPrivate,
     );
@@ -503,9 +515,9 @@ export class EntryPoints {
     );
     const isCalled = (fn: IrFunction): boolean =>
       rest.some((other) => other !== fn && !interpreter.entered.has(other) && other.names.has(fn.name ?? ''));
-    for (const callersOnly of [true, false]) {
+    for (const skipsCallees of [true, false]) {
       for (const fn of rest) {
-        const isSkipped = interpreter.entered.has(fn) || (callersOnly && isCalled(fn));
+        const isSkipped = interpreter.entered.has(fn) || (skipsCallees && isCalled(fn));
         const callee = isSkipped ? undefined : closureIn(interpreter, [scopeOf(interpreter, module)], fn);
         if (callee) this.#enter({ callee, receiver: undefined, kind: 'exported' });
         this.#drain();

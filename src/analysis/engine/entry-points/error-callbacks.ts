@@ -25,6 +25,7 @@ const calledOnErrors = oncePer(({ functions }: IrModule): ReadonlySet<string> =>
   ];
   const isInHandler = ({ at }: { readonly at: Location }): boolean =>
     handlers.some((handler) => contains(handler.at, at));
+  // In `.catch(this.onError)`, the read of `onError` ends where the argument does.
   const isPassed = ({ at }: { readonly at: Location }): boolean =>
     catchArguments.some((argument) => argument.at.end === at.end);
   return new Set([
@@ -83,6 +84,7 @@ export function placeOfErrorCallback(
 
   const isLogger = (callback: Value): boolean =>
     !isFunction(callback) && interpreter.models.isLogger([], libraryNameOf(callback));
+  // `console.error` and an imported function have no code in this file, so the call is reported instead.
   return callbacks.some((callback) => isLogger(callback) || interpreter.isLazy(callback))
     ? call.at
     : undefined;

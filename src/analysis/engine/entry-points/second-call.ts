@@ -63,8 +63,8 @@ function isSharedHandleEnded({ phase, begin, handle, producer }: Session): boole
 interface Start {
   readonly state: State;
   /** The errors that a next call is known to follow, and that can affect it. */
-  readonly lasting: ErrorRecord[];
-  /** Those, and the errors that would affect a next call if there were one. */
+  readonly certainErrors: ErrorRecord[];
+  /** The certain errors, and those that would affect a next call if there were one. */
   readonly errors: ErrorRecord[];
 }
 
@@ -77,7 +77,9 @@ const hasReplaced = ({ errors }: Start): boolean => errors.some(isReplaced);
  * without and with a replaced producer, and those that may never happen.
  */
 function withinLimit(starts: readonly Start[]): Start[] {
-  const certain = starts.filter(({ lasting, errors }) => lasting.length > 0 || errors.length === 0);
+  const certain = starts.filter(
+    ({ certainErrors, errors }) => certainErrors.length > 0 || errors.length === 0,
+  );
   return [
     certain.filter((start) => !hasReplaced(start)),
     certain.filter(hasReplaced),
@@ -95,29 +97,31 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
   for (const { state, isThrow } of outcomes) {
     const isCalledAgain =
       !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
-    const lasting = isCalledAgain
+    const certainErrors = isCalledAgain
       ? state.errors.filter((error) => interpreter.host.outlastsCall(state, error))
       : [];
     const mayRecoverLater = (state.marks & WROTE_FAILURE_STATE) !== 0 || state.recoveryBranches.length > 0;
-    // After an error of its own, a consumer may exit at the next record instead of rewinding.
+    // An application's error counts in a consumer, which may exit at the next record instead of rewinding.
+    const mayNeedRecovery = ({ table }: ErrorRecord): boolean => table !== undefined || consumes === true;
     const hasWrittenState = (error: ErrorRecord): boolean =>
-      mayRecoverLater && (error.table ?? consumes) !== undefined && !has(error, Status.ClosedOrReplaced);
+      mayRecoverLater && mayNeedRecovery(error) && !has(error, Status.ClosedOrReplaced);
+    // If another path may replace the producer, the next call shows whether this one keeps it.
     const mayStayCached = (error: ErrorRecord): boolean =>
       mayReplace &&
       state.errors.length === 1 &&
       !isReplaced(error) &&
       interpreter.host.outlastsCall(state, error);
     const errors = state.errors.filter(
-      (error) => lasting.includes(error) || hasWrittenState(error) || mayStayCached(error),
+      (error) => certainErrors.includes(error) || hasWrittenState(error) || mayStayCached(error),
     );
     const hasEndedShared =
       isCalledAgain && state.errors.length === 0 && state.sessions.some(isSharedHandleEnded);
     if (errors.length === 0 && !hasEndedShared) continue;
 
     const key = `${hasEndedShared} ${sharedKey(state)}`;
-    const start = starts.get(key) ?? { state, lasting: [], errors: [] };
+    const start = starts.get(key) ?? { state, certainErrors: [], errors: [] };
     starts.set(key, start);
-    start.lasting.push(...lasting);
+    start.certainErrors.push(...certainErrors);
     start.errors.push(...errors);
   }
   return withinLimit([...starts.values()]);
@@ -128,6 +132,7 @@ function inheritedState(interpreter: Interpreter, { state: before, errors }: Sta
   const state = new State(interpreter.shared);
   state.replaceHeap(new Map(before.heap));
   clearSettledPromises(interpreter, state);
+  // It keeps the closed producers, and either those that were never connected or an ended shared transaction.
   state.sessions = before.sessions.filter(
     (session) =>
       session.isClosed || (errors.length > 0 ? session.setup === 'new' : isSharedHandleEnded(session)),
@@ -154,9 +159,9 @@ export function callAgain(
 ): void {
   let optionalSteps = 0;
   for (const start of startsAfter(interpreter, entry, outcomes)) {
-    const { lasting, errors } = start;
+    const { certainErrors, errors } = start;
     // Such a call may never happen, and serves only to find a recovery.
-    const isOptional = lasting.length === 0 && errors.length > 0;
+    const isOptional = certainErrors.length === 0 && errors.length > 0;
     if (isOptional && optionalSteps > MAX_OPTIONAL_STEPS) break;
 
     const stepsLeft = interpreter.stepsLeft + interpreter.reserve;
@@ -165,7 +170,7 @@ export function callAgain(
     const inherited = inheritedState(interpreter, start);
     if (entry.route && errors.length > 0) searchOtherFiles(interpreter);
     interpreter.events.callingAgain(errors);
-    interpreter.previous = lasting;
+    interpreter.previous = certainErrors;
     runSecondCall(interpreter, entry, inherited, site, first);
     interpreter.previous = undefined;
     optionalSteps += isOptional ? stepsLeft - interpreter.stepsLeft - interpreter.reserve : 0;

@@ -74,6 +74,7 @@ export class Wiring {
     const { interpreter, entries } = this;
     const { fn } = callee;
     const calls = this.#recipients.get(fn.at.file) ?? new Set<string>();
+    // See `Handovers.recipients` for why a large package records the function instead of the call.
     const { start, file } = interpreter.project.isLarge ? fn.at : site.at;
     this.#recipients.set(fn.at.file, calls.add(`${start} ${file}`));
     if (fn.at.file !== interpreter.project.linted.file) return;
@@ -114,7 +115,7 @@ export class Wiring {
     // The first round adds no function, and so runs only the callbacks that the top level has exposed.
     for (const closure of [undefined, ...outermost.map((fn) => closureIn(interpreter, [scope], fn))]) {
       if (closure?.kind === 'closure') this.#callbacks.add(closure);
-      // A probe may expose further callbacks.
+      // Running one callback may add further ones to the set.
       for (const callback of this.#callbacks) {
         if (interpreter.stepsLeft > 0 && !this.#entered.has(callback.fn)) {
           interpreter.probe(callback, undefined, callback.fn.kind === 'constructor');

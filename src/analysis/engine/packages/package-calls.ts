@@ -19,7 +19,7 @@ export const entersPackage = ({ project }: Interpreter, { fn }: Closure, { site 
  * Executes a package's function. If it cannot succeed because of a TypeError, as in
  * `this.serializer.encode(record)` with no serializer, the package has a bug or the analysis has missed its
  * set-up. The project's code must still be checked, so the function runs again with the missing object as
- * unknown code. If that does not help, the whole function is unknown code.
+ * unknown code. If that gives no outcome either, the whole function is unknown code.
  */
 export function callPackage(
   interpreter: Interpreter,
@@ -36,10 +36,10 @@ export function callPackage(
   if (typeErrors.count === count || outcomes.some(isSuccess)) return outcomes;
 
   typeErrors.areIgnored = true;
-  const again = execute({ ...call, state: state.fork() });
+  const retried = execute({ ...call, state: state.fork() });
   typeErrors.areIgnored = areIgnored;
   const unknown = interpreter.values.library(`${packageNameOf(fn.at.file)}:${fn.name ?? ''}`);
-  return again.length > 0 ? again : callUnknown(interpreter, unknown, { ...call, state }, true);
+  return retried.length > 0 ? retried : callUnknown(interpreter, unknown, { ...call, state }, true);
 }
 
 /**

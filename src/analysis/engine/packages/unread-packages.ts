@@ -121,6 +121,7 @@ export function checkComparison(interpreter: Interpreter, state: State, operands
     return;
   }
   for (const operand of operands) {
+    // Only a capitalised field that is not read from an error is taken for the member of an enum.
     const name = operand.taint === 0 ? fieldNameOf(operand) : undefined;
     const owner = operand.kind === 'term' ? operand.args[0] : undefined;
     const file = exportBehind(interpreter, operand)?.file ?? definingFile(interpreter, state, owner);
@@ -208,7 +209,7 @@ export function checkedCall(interpreter: Interpreter, call: Invocation, execute:
     for (const { value } of results) noteUnknownExport(interpreter, value, { file: site.at.file, name: '' });
   }
 
-  // If the top level keeps what a helper has made of the client's module, its members should be known.
+  // A client's `resource` without a site is its imported module, and not something that a call has created.
   const getsClient = args.some(
     (arg) => arg.kind === 'term' && arg.op === 'resource' && !arg.site && shapeOf(arg)?.is === 'client',
   );

@@ -18,8 +18,10 @@ function hasMiddlewareClass(interpreter: Interpreter, file: string): boolean {
 export function withGlobalMiddleware(interpreter: Interpreter, entry: Entry): Entry {
   if (!entry.isController) return entry;
   searchOtherFiles(interpreter);
-  const before = interpreter.project.errorHandlerFiles().some((file) => hasMiddlewareClass(interpreter, file))
+  const globalMiddleware = interpreter.project
+    .errorHandlerFiles()
+    .some((file) => hasMiddlewareClass(interpreter, file))
     ? [interpreter.values.term('unknown')]
     : layersOf(interpreter).flatMap(({ value, isErrorHandler }) => (isErrorHandler ? [] : value));
-  return { ...entry, middleware: [...before, ...(entry.middleware ?? [])] };
+  return { ...entry, middleware: [...globalMiddleware, ...(entry.middleware ?? [])] };
 }

@@ -74,14 +74,15 @@ export function hooksIn(interpreter: Interpreter, state: State, options: Value):
 export const isPromiseHook = (hook: Value): boolean =>
   hook.kind === 'closure' && (hook.fn.isAsync || hook.fn.parameters.length < 3);
 
+/** A hook that returns the reply, as in `return reply.send()`, has answered and waits for nothing. */
 const REPLY = 'fastify:reply';
 
 /**
- * The state with the marks that a hook sets before its promise is fulfilled. Undefined if it may hold a lock.
+ * Runs a hook, and returns a state with the marks that it sets. Undefined if it may hold a lock.
  *
- * @param canRelease - Other code may release a lock when the request ends. Whatever the hook waits for may
- *   then be that lock. Otherwise a call of a library or of the request, such as `await request.jwtVerify()`,
- *   is no lock: the second request would wait for ever.
+ * @param canRelease - Whether some code may release a lock when the request ends. If so, whatever the hook
+ *   waits for may be that lock. If not, a wait such as `await request.jwtVerify()` cannot be for a lock,
+ *   because nothing would release it for the second request.
  */
 export function stateAfterHook(
   interpreter: Interpreter,

@@ -25,7 +25,7 @@ function resolveMiddleware(interpreter: Interpreter, state: State, value: Value)
   if (isFunction(inner)) return inner;
   if (value.kind !== 'term' || value.op !== 'call' || !value.args[0]) return imported;
   const factory = resolveMiddleware(interpreter, state, value.args[0]);
-  // A call with constant arguments is wrapped in a second term.
+  // A term with a site only wraps the call (see `callUnknown`), so `factory` is already that call's result.
   if (value.site) return factory;
   const made =
     factory.kind === 'closure'
@@ -76,7 +76,7 @@ export const hooksOf = (interpreter: Interpreter, { route, hooks = [] }: Entry):
   ...hooks,
 ];
 
-/** The middleware of a route's applications that runs before it. Koa's middleware is its own route. */
+/** The middleware that runs before a route. In Koa the route is itself a middleware, and is left out. */
 const layersBefore = (interpreter: Interpreter, { route, callee }: Entry): Layer[] =>
   (route ? layersAround(interpreter, route) : []).filter(
     ({ isBefore, isErrorHandler, value }) =>
@@ -95,6 +95,7 @@ function stateAtNext(interpreter: Interpreter, middleware: Value, site: Site): S
   if (isNonBlocking(middleware) && !isFunction(unwrap(interpreter, middleware))) return state;
   const callee = resolverOf(interpreter)(middleware);
   if (!wrappersIn(interpreter, interpreter.force(state, middleware)).every(isNonBlocking)) return undefined;
+  // Neither can make the route's request wait.
   if (isRouter(callee) || isExpressErrorHandler(callee)) return state;
   if (callee.kind !== 'closure' || mayWaitForEnd(callee.fn)) return undefined;
 
@@ -172,9 +173,11 @@ function statesAfter(
   const { values } = interpreter;
   const rest = values.term('arguments', [], { site });
   const next = values.library('middlewareNextInSecondCall');
-  const argsWithNext = count === 2 ? [rest, next] : [rest, rest, next];
+  const isContextual = count === 2;
+  const argsWithNext = isContextual ? [rest, next] : [rest, rest, next];
   const args = isHook && isPromiseHook(callee) ? [] : argsWithNext;
   const outcomes = interpreter.call(callee, { ...outerCall(interpreter, state, site, args), rest });
+  // Takes the states that `nextInSecondCall` has collected during the call.
   const passing = statesAtNext(interpreter).splice(0);
   if (passing.length > 0) {
     return passing;

@@ -22,9 +22,7 @@ export function addPlugin(interpreter: Interpreter, state: State, plugin: Value,
   }
 }
 
-/**
- * Runs the linted file's plugins that may add an error handler. Without a route, they are no entry points.
- */
+/** Runs the linted file's plugins that may add an error handler and have not run as entry points. */
 export function runErrorPlugins(interpreter: Interpreter): void {
   for (const written of pluginsOf(interpreter).keys()) {
     const plugin = unwrap(interpreter, written);

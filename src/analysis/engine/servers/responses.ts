@@ -21,7 +21,8 @@ export function isErrorObject(state: State, value: Value): boolean {
 }
 
 /**
- * Whether a route is Fastify's. If its application is a parameter, the package must not use Express instead.
+ * Whether a route is Fastify's. An application of unknown origin is taken to be, unless the package depends
+ * on Express and not on Fastify.
  */
 export function isFastifyRoute({ application }: Route, { at: { file } }: Site): boolean {
   return (

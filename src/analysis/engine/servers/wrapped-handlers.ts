@@ -29,6 +29,7 @@ export function noteWrapper(
   if (!RESULT_OF_EXPORT.test(libraryNameOf(result) ?? '')) return;
   if (TAKES_OPTIONS.test(libraryNameOf(result) ?? '')) return;
   if (!isFunction(inner) && !interpreter.isLazy(inner) && !wrapped(interpreter).has(inner)) return;
+  // A wrapper must not come to contain itself, or `wrappersIn` would not end.
   if (!wrappersIn(interpreter, inner).includes(result)) wrapped(interpreter).set(result, inner);
   if (interpreter.isValuesOnly) publish(interpreter, state, [inner]);
 }

@@ -12,10 +12,11 @@ import { errorsWhere, updateOrigins } from '../error-flow.js';
 import type { Frame, Interpreter } from '../interpreter.js';
 
 /**
- * Records `site` for the errors that have failed their last test, if `isOwnTest` accepts that test and it has
- * no default yet.
+ * Records `site` as the place of the default for each error whose last test was false and has no default yet.
+ * `isOwnTest` says whether a test belongs to the classifier that supplies `value`.
  */
 function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: Site) => boolean): void {
+  // Only a known value in the user's code counts as a default.
   if (isNullish(value) || (value.kind === 'term' && !isImportedConstant(value)) || isModelCode(site.at)) {
     return;
   }
@@ -23,7 +24,7 @@ function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: S
     const last = choices.findLast(({ side }) => side !== undefined);
     return last?.side === false && !last.fallback && isOwnTest(last.site);
   };
-  // Once another transaction has begun, a default belongs to its records.
+  // Once another transaction has begun, a default concerns that transaction, and not the earlier error.
   const errors = errorsWhere(
     state,
     (error) => !has(error, Status.Restarted) && error.origins.some(isUnmatched),
@@ -36,8 +37,8 @@ function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: S
 }
 
 /**
- * Whether a test was made by a function that only computes, or by the one that has given it to a library, as
- * to `otherwise`.
+ * Whether the running function only computes, and the test was made during its call. For a callback of
+ * ts-pattern, such as that of `otherwise`, the tests of the match count too.
  */
 function isInClassifier(interpreter: Interpreter, frame: Frame, test: Site): boolean {
   const { fn } = frame.closure;
@@ -62,7 +63,7 @@ export function noteReturnedDefault(
   }
 }
 
-/** For the right side of `??` or `||`, a default in a pattern, or one side of `?:`. */
+/** Records a default that is the right side of `??` or `||`, a default in a pattern, or one side of `?:`. */
 export function noteAlternative(
   interpreter: Interpreter,
   state: State,
@@ -72,13 +73,15 @@ export function noteAlternative(
 ): void {
   if (state.errors.length === 0 || !code.alternative) return;
   const { at, isFallback } = code.alternative;
-  const replacesMiss = isFallback && state.registers[code.to] === interpreter.values.undefined;
+  const replacesUndefined = isFallback && state.registers[code.to] === interpreter.values.undefined;
   const expression = frame.site.child(code, code.at);
   noteDefault(
     state,
     value,
     frame.site.beside(at),
     (test) =>
-      replacesMiss || isWithin(test, expression) || (!isFallback && isInClassifier(interpreter, frame, test)),
+      replacesUndefined ||
+      isWithin(test, expression) ||
+      (!isFallback && isInClassifier(interpreter, frame, test)),
   );
 }

@@ -40,8 +40,8 @@ export function isErrorKey(key: Value): boolean {
 export function isNamed(interpreter: Interpreter, key: Value, name: string): Value {
   const { values } = interpreter;
   const subject = key.kind === 'term' && nameIn(key, 'built-in') === 'String' ? key.args[1] : key;
-  // The fields of errors are words or numbers. Comparing them directly also recognises the codes that the
-  // settings declare.
+  // A field of an error is a word or a number, so it needs no conversion, unless the name is like `true`.
+  // Comparing it directly also recognises the codes that the settings declare.
   if (isErrorPath(subject) && subject.op === 'field' && !/^(?:true|false|undefined|null)$/.test(name)) {
     const isInteger = /^-?\d+$/.test(name);
     return equals(interpreter, subject, values.constant(isInteger ? Number(name) : name));
@@ -57,9 +57,9 @@ function propertiesOf(
   interpreter: Interpreter,
   state: State,
   address: Value,
-  outer: readonly Value[] = [],
+  enclosing: readonly Value[] = [],
 ): Map<string, Value> | undefined {
-  const table = outer.includes(address) ? undefined : state.get(address);
+  const table = enclosing.includes(address) ? undefined : state.get(address);
   if (table?.kind === 'list' && table.isExact) {
     return new Map(table.items.map((item, index) => [String(index), item]));
   }
@@ -70,7 +70,10 @@ function propertiesOf(
   for (const [name, value] of table.fields) {
     const isSpread = name.startsWith('[...');
     if (isSpread) {
-      const spread = propertiesOf(interpreter, state, interpreter.force(state, value), [...outer, address]);
+      const spread = propertiesOf(interpreter, state, interpreter.force(state, value), [
+        ...enclosing,
+        address,
+      ]);
       if (!spread) return undefined;
       for (const entry of spread) properties.set(...entry);
       hasSpread = true;
@@ -129,7 +132,10 @@ export function selectsAny(interpreter: Interpreter, rows: readonly Row[]): Valu
     : (tests[0] ?? interpreter.values.constant(false));
 }
 
-/** Replaces the choices of a look-up's single tests by one: whether the table has the error. */
+/**
+ * Replaces the choices of a look-up's single tests by one, whose `side` says whether the table has the error.
+ * Without a `side`, it only removes them.
+ */
 export function noteChoice(state: State, taint: number, site: Site, side?: boolean): void {
   updateOrigins(state, taint, ({ choices, mask, handler }) => ({
     choices: joinChoices(
@@ -167,7 +173,8 @@ export function lookUpByError(
       outcomes.push(returning(yes, asErrorClass(interpreter, value)));
     }
     if (!no) return outcomes;
-    // A path keeps only its latest facts and choices, and those about the rows would displace all others.
+    // A path keeps only its latest few facts and choices. Those about the rows are dropped to keep the
+    // others.
     no.facts = facts;
     noteChoice(no, taint, site);
     rest = no;

@@ -14,7 +14,7 @@ import type { Block, Instruction } from '../../ir/instructions.js';
 import type { Loop } from '../../ir/loop-shapes.js';
 import { isModelCode } from '../../project/project.js';
 import { MAX_UNROLLED, oversized, pairsOf } from '../collections.js';
-import type { Frame, Interpreter, Position, RowIteration } from '../interpreter.js';
+import { stackOf, type Frame, type Interpreter, type Position, type RowIteration } from '../interpreter.js';
 import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
 import { isRelevant } from '../calls/unknown-calls.js';
 import { cellOf } from '../variables.js';
@@ -25,8 +25,8 @@ const ALLOWANCE = { steps: 20_000, share: 1 / 3 };
 const STEPS_PER_ROW = 30;
 
 /**
- * Wiring files, and entry points that have reached no transaction yet, have too few steps to build a long
- * table as well.
+ * Gives more steps to a wiring file, or to an entry point that has reached no transaction yet. Their own are
+ * too few to build a long table as well.
  */
 function addSteps(interpreter: Interpreter, steps: number): void {
   if (interpreter.wiring) {
@@ -37,10 +37,8 @@ function addSteps(interpreter: Interpreter, steps: number): void {
   }
 }
 
-const isRecursive = (frame: Frame, caller = frame.parent): boolean =>
-  caller !== undefined &&
-  (caller.closure.fn === frame.closure.fn ||
-    (caller.parent !== undefined && isRecursive(frame, caller.parent)));
+const isRecursive = ({ parent, closure }: Frame): boolean =>
+  stackOf(parent).some((caller) => caller.closure.fn === closure.fn);
 
 /** How one loop goes through one table. */
 interface Plan extends Omit<RowIteration, 'key' | 'index'> {
@@ -103,6 +101,7 @@ export class TableLoops {
     return {
       isSearch,
       minStepsLeft: outer?.minStepsLeft ?? interpreter.stepsLeft - allowance,
+      // Rows with functions, clients or errors are never replaced by an unknown value.
       mayBeCut: (outer !== undefined || rows > MAX_UNROLLED) && !list.items.some(isKeptInJoin),
     };
   }
@@ -123,6 +122,7 @@ export class TableLoops {
     const plans = this.#plans.get(loop);
     const { terminator } = loop.header;
     const cursor = terminator.op === 'next' ? state.registers[terminator.iterator] : undefined;
+    // The cursor already points at the next row.
     if (cursor?.kind === 'cursor') return [plans?.get(cursor.source), cursor.index - 1];
     const variable = loop.indexing?.variable;
     const index = variable?.isCaptured
@@ -169,8 +169,8 @@ export class TableLoops {
   }
 
   /**
-   * The site of an instruction in an iteration. The calls of a search share theirs, so that each test of the
-   * error has one site.
+   * The site of an instruction in an iteration. Each iteration has its own for what may allocate an object.
+   * The calls of a search share theirs, so that each test of the error has one site.
    */
   siteIn(rowIteration: RowIteration, block: Block, { op, at }: Instruction, site: Site): Site {
     const allocates = op === 'object' || op === 'list' || (op === 'call' && !rowIteration.isSearch);

@@ -48,12 +48,12 @@ export function isSetUp(interpreter: Interpreter, state: State, { frame }: Posit
   );
 }
 
-const isBelowTopLevel = (frame: Position['frame']): boolean =>
-  frame?.parent ? isBelowTopLevel(frame.parent) : frame?.closure.fn.kind === 'module';
+const isCalledFromTopLevel = (frame: Position['frame']): boolean =>
+  frame?.parent ? isCalledFromTopLevel(frame.parent) : frame?.closure.fn.kind === 'module';
 
 /** Whether the code runs while an installed file is loaded, as a compiler's helper does. */
 export const isPackageSetUp = (interpreter: Interpreter, { site, frame }: Position): boolean =>
-  interpreter.project.isInstalled(site.at.file) && isBelowTopLevel(frame);
+  interpreter.project.isInstalled(site.at.file) && isCalledFromTopLevel(frame);
 
 /** Whether the code may build a table, or search one for an error. */
 export const isTableCode = (interpreter: Interpreter, state: State, position: Position): boolean =>
@@ -108,12 +108,13 @@ export const writtenRowsOf = oncePer((fn: IrFunction): number => {
     ...instructionsOf([fn], 'object').map(({ properties }) => properties),
     ...instructionsOf([fn], 'call').map(({ args }) => args),
   ];
+  // An operand that is a number is a register, and any other is a constant.
   return rows.filter((parts) => parts.some(({ value }) => typeof value !== 'number')).length;
 });
 
 const tablesByRow = oncePer<Interpreter, [], Map<Value, readonly Value[]>>(() => new Map());
 
-/** Records that these values are the rows of one table. */
+/** Records that these values are the rows of one table. A row of several tables keeps the longest. */
 export function noteRows(interpreter: Interpreter, rows: readonly Value[]): void {
   const tables = tablesByRow(interpreter);
   for (const row of rows) {

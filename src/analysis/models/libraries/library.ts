@@ -6,7 +6,9 @@ export interface Library {
    * `async:retry` a named one.
    */
   readonly exports: Readonly<Record<string, string>>;
-  /** It never makes one call of a function wait for another, so that overlapping calls are reported. */
+  /**
+   * Set if it never makes one call wait for another. Any other model may be a lock that prevents overlaps.
+   */
   readonly isParallel?: true;
 }
 
