@@ -125,12 +125,10 @@ export class SeenTraits {
     // An outline is new only once. A trait is new again for each stage of a recovery and each failed call.
     let isNew = this.#add(`value ${isOpen}`, outlines);
     if (this.#add(stage, [...traits, `marks ${marks}`])) isNew = true;
-    for (const { call, doubt, handler, reactions, mask: variants } of errors.flatMap(
-      ({ origins }) => origins,
-    )) {
+    for (const { call, doubt, handler, reactions, mask } of errors.flatMap(({ origins }) => origins)) {
       const failedCall = `${stage} ${call?.site.id ?? ''} ${!doubt}`;
       const handling = `handler ${handler?.at.start ?? ''} ${reactions.length > 0}`;
-      if (this.#add(failedCall, [...traits, handling], variants)) isNew = true;
+      if (this.#add(failedCall, [...traits, handling], mask)) isNew = true;
     }
     return isNew;
   }
