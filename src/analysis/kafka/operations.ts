@@ -19,7 +19,8 @@ import type { ClientCall, Observer, OperationEvent } from './events.js';
 import { isOutsideSend } from './outside-sends.js';
 import { payloadOf } from './records.js';
 import { destinationOf } from './topics.js';
-import { advanceErrors, isRenewal, transition } from './transitions.js';
+import { advanceErrors } from './error-relations.js';
+import { isRenewal, transition } from './transitions.js';
 import { resultOf } from './completion.js';
 
 export const errorsOf = (state: State, producer: Value): number =>

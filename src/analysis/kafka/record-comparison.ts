@@ -12,7 +12,8 @@ import {
 } from '../domain/values.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { OperationEvent } from './events.js';
-import { hasAdvanced, inputsOf, isInvalidated, isOnlyTime } from './records.js';
+import { hasAdvanced, isInvalidated } from './record-changes.js';
+import { inputsOf, isOnlyTime } from './records.js';
 import { hasSameDestination } from './topics.js';
 
 type Likeness = 'same' | 'different' | 'unknown';

@@ -12,7 +12,7 @@
  */
 import type { ErrorRecord } from '../../domain/errors.js';
 import { inDoubtVariants } from '../../kafka/effects.js';
-import { relationOf } from '../../kafka/transitions.js';
+import { relationOf } from '../../kafka/error-relations.js';
 import { certainOrigins, type Check } from '../check.js';
 import { silenceReasonAt } from '../silence-reason.js';
 import { CleanUpAborts } from '../queries/clean-up-aborts.js';

@@ -20,7 +20,7 @@ import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/er
 import type { Site } from '../../domain/sites.js';
 import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { relationOf } from '../../kafka/transitions.js';
+import { relationOf } from '../../kafka/error-relations.js';
 import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import { PossibleResends } from '../queries/possible-resends.js';
 import { RefusedRecords } from '../queries/refused-records.js';

@@ -15,7 +15,7 @@
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../../kafka/effects.js';
-import { isOnProducer, relationOf } from '../../kafka/transitions.js';
+import { isOnProducer, relationOf } from '../../kafka/error-relations.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 import { Pools } from '../queries/pools.js';

@@ -15,7 +15,7 @@ import type { Site } from '../../domain/sites.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 import { defunctVariants } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { canRetryBegin, isOnProducer, relationOf } from '../../kafka/transitions.js';
+import { canRetryBegin, isOnProducer, relationOf } from '../../kafka/error-relations.js';
 import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import { repetitionOf } from '../queries/places.js';
 import { isKeptInCall } from '../queries/fates/fate.js';

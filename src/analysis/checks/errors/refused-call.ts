@@ -33,7 +33,7 @@ import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import { retriableVariants, timeOuts, unknownVariants, variantsLeaving } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { isOnProducer } from '../../kafka/transitions.js';
+import { isOnProducer } from '../../kafka/error-relations.js';
 import { about, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import type { SilenceReason } from '../silence-reason.js';
 import { isKeptInCall, type Fate } from '../queries/fates/fate.js';

@@ -22,7 +22,7 @@ import { shapeOf } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isBatchHandler } from '../../kafka/batches.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { hasAdvanced } from '../../kafka/records.js';
+import { hasAdvanced } from '../../kafka/record-changes.js';
 import { about, type Check } from '../check.js';
 import type { SilenceReason } from '../silence-reason.js';
 import { DeadLetters, type AbortedOrigin } from '../queries/dead-letters.js';

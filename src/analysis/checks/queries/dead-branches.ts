@@ -9,7 +9,7 @@ import { type VariantTable } from '../../domain/variants.js';
 import { finalAbortVariants, unknownVariants } from '../../kafka/effects.js';
 import type { Observer, OperationEvent } from '../../kafka/events.js';
 import { compareInTransaction } from '../../kafka/record-comparison.js';
-import { relationOf } from '../../kafka/transitions.js';
+import { relationOf } from '../../kafka/error-relations.js';
 import { assumedBranchOf } from './never-true.js';
 import { soleError } from './fates/recoveries.js';
 

@@ -7,7 +7,7 @@ import type { Value } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import type { Observer } from '../../kafka/events.js';
-import { isOnProducer } from '../../kafka/transitions.js';
+import { isOnProducer } from '../../kafka/error-relations.js';
 import type { Fates } from './fates/fates.js';
 import { Pools } from './pools.js';
 import { soleError } from './fates/recoveries.js';

@@ -10,7 +10,7 @@ import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { hasAdvanced } from '../../kafka/records.js';
+import { hasAdvanced } from '../../kafka/record-changes.js';
 
 export class PossibleResends {
   /** The failed calls whose handlers have stored data, which may be the records. */

@@ -20,7 +20,7 @@ import type { Exit } from '../../engine/interpreter.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import type { Observer } from '../../kafka/events.js';
 import { isPeriodicSend } from '../../kafka/periodic-sends.js';
-import { relationOf } from '../../kafka/transitions.js';
+import { relationOf } from '../../kafka/error-relations.js';
 import { listenersOf } from '../../models/events.js';
 import { DOUBT_REASONS } from '../map/doubt-reasons.js';
 import type { StopReason, StopSubject } from '../../explanation.js';

@@ -18,7 +18,7 @@ import { libraryNameOf, type Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { relationOf } from '../../kafka/transitions.js';
+import { relationOf } from '../../kafka/error-relations.js';
 
 /** Whether a value that is stored in an object makes the process fail: `process.exitCode = 1`. */
 export const setsExitCode = (target: Value, value: Value): boolean =>

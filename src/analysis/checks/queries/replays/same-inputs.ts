@@ -13,7 +13,8 @@ import {
 } from '../../../domain/values.js';
 import { codeOf } from '../../../engine/calls/repeated-computations.js';
 import type { Frame, Interpreter } from '../../../engine/interpreter.js';
-import { DELIVERY_FIELDS, isInvalidated } from '../../../kafka/records.js';
+import { isInvalidated } from '../../../kafka/record-changes.js';
+import { DELIVERY_FIELDS } from '../../../kafka/records.js';
 import { isModelCode } from '../../../project/project.js';
 
 export interface Inputs {
