@@ -1,6 +1,6 @@
 /*
- * Filters a table by an error, as in `ROWS.filter((row) => row.code === error.code)`. A loop would fork at each
- * row, and test all later rows on every path. Here each row is tested once, for all variants.
+ * Filters a table by an error, as in `ROWS.filter((row) => row.code === error.code)`. A loop would fork at
+ * each row, and test all later rows on every path. Here each row is tested once, for all variants.
  */
 import { MAX_ROWS } from '../coverage-limits.js';
 import { variantsOf } from '../domain/errors.js';
