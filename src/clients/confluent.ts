@@ -2,7 +2,7 @@ import { onceByKey } from '../support/memoize.js';
 import type { Operation } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
-import { ANY_ERROR, chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { ANY_ERROR, chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDuplicates } from './error-shapes.js';
 import { withForks } from './forks.js';
 import { KAFKAJS_TYPES } from './kafkajs.js';
 import { errorClassesOf, other, promise, sync } from './members.js';
@@ -153,7 +153,7 @@ const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
   close: () => [UNKNOWN_VARIANT],
 };
 
-const variantsOfOperation = onceByKey((operation: Operation) => withoutDoubles(VARIANTS[operation]()));
+const variantsOfOperation = onceByKey((operation: Operation) => withoutDuplicates(VARIANTS[operation]()));
 
 /** A member of another profile, with its type names qualified. */
 function foreign(member: Member): Member {

@@ -48,6 +48,6 @@ export const CONNECTION_CODES = [
 ];
 
 /** Keeps one of several variants that a program cannot tell apart and that belong to the same row. */
-export function withoutDoubles(variants: readonly ErrorVariant[]): readonly ErrorVariant[] {
+export function withoutDuplicates(variants: readonly ErrorVariant[]): readonly ErrorVariant[] {
   return [...new Map(variants.map((variant) => [JSON.stringify(variant), variant])).values()];
 }

@@ -2,7 +2,13 @@ import { onceByKey } from '../support/memoize.js';
 import { rowOf, rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
-import { chainsOf, CONNECTION_CODES, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import {
+  chainsOf,
+  CONNECTION_CODES,
+  TYPE_ERROR,
+  UNKNOWN_VARIANT,
+  withoutDuplicates,
+} from './error-shapes.js';
 import { withForks } from './forks.js';
 import { errorClassesOf, other, promise, sync } from './members.js';
 import { NEST_MODULES, NEST_TYPES } from './nestjs.js';
@@ -285,7 +291,7 @@ function unknownsOf(operation: Operation): readonly ErrorVariant[] {
 }
 
 const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVariant[] =>
-  withoutDoubles([
+  withoutDuplicates([
     ...rowsRaisedBy(operation).flatMap((row) =>
       originalsOf(row)
         .filter((error) => isPossible(operation, row, error))

@@ -2,7 +2,13 @@ import { onceByKey } from '../support/memoize.js';
 import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { objectOf } from './argument-shapes.js';
 import { PLATFORMATIC_ERRORS } from './codes/platformatic.js';
-import { chainsOf, CONNECTION_CODES, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import {
+  chainsOf,
+  CONNECTION_CODES,
+  TYPE_ERROR,
+  UNKNOWN_VARIANT,
+  withoutDuplicates,
+} from './error-shapes.js';
 import { either, other, sync } from './members.js';
 import type {
   ApiType,
@@ -236,7 +242,7 @@ const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVari
       .filter(() => sends || row.id === 'RuntimeException' || row.id === 'NetworkException')
       .flatMap((original) => arrivals(operation, row.id, original)),
   );
-  return withoutDoubles([
+  return withoutDuplicates([
     ...possible,
     UNKNOWN_VARIANT,
     ...(sends ? arrivals(operation, 'unknown', UNKNOWN_CODE) : []),

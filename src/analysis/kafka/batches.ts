@@ -53,18 +53,18 @@ export function isDelivered({ entry }: Interpreter, value: Value): boolean {
   // `for await (const message of stream)`
   if (op === 'element') return shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord === true;
   if (op === 'parameter') return shape?.is === 'record' && entry?.shapes?.includes(shape) === true;
-  return isPayloadField(entry, value, 'message');
+  return isHandlerArgumentField(entry, value, 'message');
 }
 
 /** Whether a value is the field of that name of what `eachMessage` receives. */
-export const isPayloadField = (entry: Entry | undefined, value: Value, name: string): boolean =>
-  isPayload(entry, ownerOf(value, name));
+export const isHandlerArgumentField = (entry: Entry | undefined, value: Value, name: string): boolean =>
+  isHandlerArgument(entry, ownerOf(value, name));
 
-const isPayload = (entry: Entry | undefined, value: Value | undefined): boolean =>
+const isHandlerArgument = (entry: Entry | undefined, value: Value | undefined): boolean =>
   behaviourOf(entry).consumes === true && nameIn(value && untyped(value), 'parameter') !== undefined;
 
 /** Whether a value is computed from a whole payload or batch: `render(payload)`, but not `payload.topic`. */
-export const usesPayload = ({ entry }: Interpreter, value: Value): boolean =>
+export const usesHandlerArgument = ({ entry }: Interpreter, value: Value): boolean =>
   value.kind === 'term' &&
   !['field', 'typed'].includes(value.op) &&
-  value.args.some((arg) => isPayload(entry, arg) || isBatch(arg));
+  value.args.some((arg) => isHandlerArgument(entry, arg) || isBatch(arg));

@@ -5,7 +5,7 @@ import type { Value } from '../domain/values.js';
 import { behaviourOf, type EntryKind } from '../engine/entry-points/entry-kinds.js';
 import { markStopped } from '../engine/entry-points/second-call.js';
 import type { Entry, Invocation, Interpreter } from '../engine/interpreter.js';
-import { derivesFrom, isBatchHandler, isDelivered, isPayloadField } from './batches.js';
+import { derivesFrom, isBatchHandler, isDelivered, isHandlerArgumentField } from './batches.js';
 import type { OperationEvent } from './events.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';
 
@@ -70,7 +70,7 @@ export function callPayloadPause(
   callee: Value,
   call: Invocation,
 ): Outcome[] | undefined {
-  if (!isPayloadField(interpreter.entry, callee, 'pause')) return undefined;
+  if (!isHandlerArgumentField(interpreter.entry, callee, 'pause')) return undefined;
   markPaused(interpreter, call);
   return [returning(call.state, interpreter.values.library('resumeConsumer'))];
 }

@@ -20,7 +20,7 @@ const flushTable = oncePer((errors: readonly ErrorVariant[], client: ClientId) =
  * The path on which a flush fails. There is none for another method, if no record can be queued, or if the
  * path already has an error.
  */
-export function failedFlush(
+export function flushFailures(
   interpreter: Interpreter,
   { client, name, method: { flushErrors }, producer, invocation: { state, site } }: ClientCall,
   bitOf: (table: VariantTable) => number,

@@ -96,7 +96,7 @@ export function endsLikeLibrdkafka(
 }
 
 /** Whether the receiver of a send has a name such as `txProducer`, and belongs to no other system. */
-export const isCalledTransactional = (call: WrittenCall, receiver: Term): boolean =>
+export const isNamedTransactional = (call: WrittenCall, receiver: Term): boolean =>
   receiverNamesOf(call).some(looksLikeTransactional) &&
   !rollsBack(call.module) &&
   !originWordsOf(call, receiver).some(looksLikeOtherSystem);

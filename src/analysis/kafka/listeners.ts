@@ -88,7 +88,7 @@ export function exposeWaitingListeners(interpreter: Interpreter, state: State): 
  * Keeps the listener for `ready` of a producer that this path has made and not seen connected. Undefined for
  * any other call.
  */
-export function awaitReady(interpreter: Interpreter, event: ClientCall): Outcome[] | undefined {
+export function deferReadyListener(interpreter: Interpreter, event: ClientCall): Outcome[] | undefined {
   const {
     producer,
     receiver,

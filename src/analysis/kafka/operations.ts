@@ -23,7 +23,7 @@ import { advanceErrors } from './error-relations.js';
 import { isRenewal, transition } from './transitions.js';
 import { resultOf } from './completion.js';
 
-export const errorsOf = (state: State, producer: Value): number =>
+export const errorBitsOf = (state: State, producer: Value): number =>
   errorsWhere(state, (error) => error.producer === producer);
 
 export class Operations {
@@ -179,7 +179,7 @@ export class Operations {
 
     this.observer.operation(event);
     if (state.isOnSuccessPath) this.#onSuccessPath.set(site, producer);
-    if (isRenewal(event)) markReplaced(interpreter, state, errorsOf(state, producer), site);
+    if (isRenewal(event)) markReplaced(interpreter, state, errorBitsOf(state, producer), site);
 
     const { errors } = state;
     const abandoned = advanceErrors(event);
@@ -213,7 +213,7 @@ export class Operations {
   /** The session of a closed producer without transactions would only keep paths from being joined. */
   #forgetPlainProducer({ state, session, producer }: OperationEvent): void {
     const isPlain = session.phase === 'unknown' && this.creations.hasId(producer) === false;
-    if (isPlain && errorsOf(state, producer) === 0) {
+    if (isPlain && errorBitsOf(state, producer) === 0) {
       state.sessions = state.sessions.filter((other) => other.producer !== producer);
     }
   }

@@ -13,8 +13,14 @@ import { kindOf } from './api.js';
 import type { Creations } from './creations.js';
 import { markPaused } from './consumers.js';
 import type { ClientCall } from './events.js';
-import { failedFlush } from './flush.js';
-import { awaitReady, emitReady, listenerOf, registerHandlers, reportFailedDelivery } from './listeners.js';
+import { flushFailures } from './flush.js';
+import {
+  deferReadyListener,
+  emitReady,
+  listenerOf,
+  registerHandlers,
+  reportFailedDelivery,
+} from './listeners.js';
 import { completeByCallback, resultOf } from './completion.js';
 import type { Operations } from './operations.js';
 
@@ -117,7 +123,7 @@ export class OtherMethods {
     const result = resultOf(interpreter, event);
     this.creations.noteResult(event, result);
     this.#applyEffects(event);
-    const waiting = awaitReady(interpreter, event);
+    const waiting = deferReadyListener(interpreter, event);
     if (waiting) return waiting;
     registerHandlers(interpreter, event);
     // Each call of a method such as `consume(1)` returns other records.
@@ -126,7 +132,7 @@ export class OtherMethods {
     // The function in `consume(listener)` has become an entry point above.
     const isRecordListener = method.record === 'counted' && args.length === 1;
     if (callback && !isRecordListener) {
-      const failures = failedFlush(interpreter, event, (table) => this.operations.bitOf(table));
+      const failures = flushFailures(interpreter, event, (table) => this.operations.bitOf(table));
       return completeByCallback(interpreter, callback, [returning(state, result), ...failures], event);
     }
     if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];

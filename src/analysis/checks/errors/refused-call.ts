@@ -31,7 +31,7 @@ import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/er
 import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
-import { retriableVariants, timeOuts, unknownVariants, variantsLeaving } from '../../kafka/effects.js';
+import { retriableVariants, timeoutVariants, unknownVariants, variantsLeaving } from '../../kafka/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/error-relations.js';
 import { about, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
@@ -63,7 +63,7 @@ const refusingOrigins = ({ event, error, table }: LaterCall, state: TransactionS
  */
 const looksRetriable = ({ mask, pathMask = mask }: ErrorOrigin, table: VariantTable): boolean =>
   overlap(pathMask, retriableVariants(table)) &&
-  !overlap(mask, without(maskOf(table, 'producer-abortable'), timeOuts(table)));
+  !overlap(mask, without(maskOf(table, 'producer-abortable'), timeoutVariants(table)));
 
 /** Why the later call may not be refused: other code may have recovered in between. */
 const silenceReasonOf = (

@@ -17,7 +17,7 @@ import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
-import { derivesFrom, isDelivered, usesPayload } from '../../kafka/batches.js';
+import { derivesFrom, isDelivered, usesHandlerArgument } from '../../kafka/batches.js';
 import { clusterOf } from '../../kafka/creations.js';
 import type { Creation, OperationEvent } from '../../kafka/events.js';
 import type { Check } from '../check.js';
@@ -46,7 +46,7 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
     );
   };
   const isInput = (value: Value): boolean =>
-    isDelivered(interpreter, value) || usesPayload(interpreter, value);
+    isDelivered(interpreter, value) || usesHandlerArgument(interpreter, value);
 
   /** Whether the analysis has dropped paths of an entry point that may send the offsets. */
   const mayHaveMissedOffsets = (entry: IrFunction | undefined): boolean => {

@@ -7,7 +7,7 @@ import { profileOf } from '../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord, type Reaction } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import { timeOuts } from '../../kafka/effects.js';
+import { timeoutVariants } from '../../kafka/effects.js';
 import { surfacedAtExit } from './exits.js';
 import type { Fates } from './fates/fates.js';
 import { appendTo } from '../../../support/multimap.js';
@@ -22,7 +22,7 @@ function needsAbort(error: ErrorRecord): boolean {
   return (
     ongoingAfterFailedCommit &&
     alwaysFalse.includes('abortable') &&
-    !(variantsOf(error) & timeOuts(error.table))
+    !(variantsOf(error) & timeoutVariants(error.table))
   );
 }
 
