@@ -30,7 +30,7 @@ export const presets = {
 /** The options of some rules, by their names without a namespace. */
 export type RuleOptions = Readonly<Record<string, readonly unknown[]>>;
 
-/** `strict` makes errors of these two rules, so their reports may take the place of other errors. */
+/** A preset's rule options. In `strict`, these two rules are errors, and so may supersede other errors. */
 export const optionsOfPreset = (preset: PresetName): RuleOptions =>
   preset === 'strict'
     ? {

@@ -19,7 +19,7 @@ export const CLIENT_MODULES = [
 
 export type ClientModuleName = (typeof CLIENT_MODULES)[number];
 
-/** What a name of a wrapper can stand for with every client. */
+/** The kinds of values that the setting `modules` can declare for a wrapper of any client. */
 export const VALUE_KINDS = ['producer', 'transaction', 'kafka', 'consumer'] as const;
 
 /**

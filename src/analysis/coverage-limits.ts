@@ -224,8 +224,8 @@ export const MIN_GRANT = 2_000;
  * The steps of a caller: a file that begins no transaction itself. An entry point gets `search` steps to
  * reach one, and `checked` more if that transaction is analysed in its own file. Otherwise it gets its full
  * share of the budget. Once its functions have spent `file` steps, the remaining entry points get a quarter
- * of each. Callers are many, so the budget is small, and a long one can hide a retry. In a large package,
- * a direct caller gets fewer steps too. In a small one, that loses reports in long consumers.
+ * of each. Callers are many, so the budget is small, and a retry in a long caller can be missed. A direct
+ * caller gets fewer steps only in a large package: in a small one, that would lose reports in long consumers.
  * Notice: a `step-limit` note.
  */
 export const CALLER_STEPS = {

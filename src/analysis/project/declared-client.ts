@@ -4,8 +4,9 @@ import { CLIENT_PACKAGES } from '../../clients/packages.js';
 import { foldersUpTo } from './file-system.js';
 import { dependenciesIn, hasRunTimeDependencies } from './resolution/manifest.js';
 
-/** The clients in the nearest manifest that names any. NestJS's transport needs kafkajs beside it. */
+/** The clients in the nearest manifest that names any. */
 function declaredClients(file: string, root: string): readonly string[] {
+  // NestJS's transport is no client by itself: it needs kafkajs beside it.
   const clients = CLIENT_PACKAGES.filter((name) => name !== '@nestjs/microservices');
   const declared = [...foldersUpTo(dirname(file), root)]
     .map((folder) => clients.filter((name) => dependenciesIn(folder).has(name)))
@@ -22,7 +23,7 @@ export function declaredClientPackage(file: string, root: string): string | unde
 /** What a file runs with: a client, another package named after Kafka, others only, or nothing listed. */
 export type Dependencies = 'client' | 'unidentified' | 'other' | 'none';
 
-/** @param root - Undefined if no other file may be read. The dependencies can then be anything. */
+/** @param root - Undefined if no other file may be read. The result is then `other`. */
 export function dependenciesAround(file: string, root: string | undefined): Dependencies {
   if (root === undefined) return 'other';
   if (declaredClients(file, root).length > 0) return 'client';

@@ -30,6 +30,7 @@ export const derivedClassesIn = (code: string): DerivedClass[] =>
     .split(/\bclass(?<!abstract class)\s+(?=[\w$]+\s*(?:[<{/]|extends\b|implements\b))/)
     .slice(1)
     .flatMap((part) => {
+      // The words are `Orders extends Base`, so the second one is the keyword.
       const [name = '', , ...bases] = wordsBeforeBody(part);
       return bases.length > 0 ? { name, bases, isKafkaLike: spellingOf(part).isKafkaLike } : [];
     });

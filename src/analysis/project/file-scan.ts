@@ -57,7 +57,7 @@ export const scanFile = perSnapshot((file): Scan => {
   return scan;
 });
 
-/** A text that has the name of each export that a file gives itself. */
+/** The names of the exports that a file declares itself, among other words. Search it with `mentions`. */
 export const declaredExportsOf = perSnapshot((file): string => {
   const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
   const isInstalled = installedPackageOf(file) !== undefined;

@@ -31,25 +31,26 @@ interface PathEntry {
 /** The checksums of the files that were read within a clock step of their last change. */
 const checksums = new Map<
   string,
-  { readonly times: string; readonly stamp: string; readonly isFinal: boolean }
+  { readonly times: string; readonly stamp: string; readonly isSettled: boolean }
 >();
 
 /**
- * A file that has just changed is identified by its checksum too. It keeps that stamp as it ages, or one save
- * would look like two. The checksum is taken once more after the clock step, to see any second write.
+ * A text that changes with a file's content: normally its times and its size. Until a clock step has passed
+ * (`isSettled`), a second write may not change those, so a checksum is added. The checksum is taken once more
+ * after that step, and then stays in the stamp, because dropping it would look like another change.
  */
 function stampOf(file: string, { mtimeMs, ctimeMs, size }: Stats): string {
   const times = `${mtimeMs} ${ctimeMs} ${size}`;
-  const isFinal = Math.abs(Date.now() - ctimeMs) > CLOCK_STEP_MS;
+  const isSettled = Math.abs(Date.now() - ctimeMs) > CLOCK_STEP_MS;
   const known = checksums.get(file);
   if (size > MAX_FILE_BYTES) return times;
   // The file was not read within a clock step of its last change, so its times are enough.
-  if (isFinal && known?.times !== times) return times;
-  if (isFinal && known?.isFinal) return known.stamp;
+  if (isSettled && known?.times !== times) return times;
+  if (isSettled && known?.isSettled) return known.stamp;
   // Not imported: loading it would add to every start.
   const stamp = `${times} ${process.getBuiltinModule('node:zlib').crc32(readFileSync(file))}`;
   if (checksums.size >= MAX_CHECKSUMS) checksums.clear();
-  checksums.set(file, { times, stamp, isFinal });
+  checksums.set(file, { times, stamp, isSettled });
   return stamp;
 }
 
@@ -98,6 +99,7 @@ const keptTexts = perSnapshot(() => ({ byFile: new Map<string, string>(), length
 export function readSource(file: string, maxBytes = MAX_FILE_BYTES): string | undefined {
   try {
     if ((versionOf(file)?.size ?? Infinity) > maxBytes) return undefined;
+    // There is one store for each snapshot, so the key does not matter.
     const kept = keptTexts('');
     const known = kept.byFile.get(file);
     if (known !== undefined) return known;

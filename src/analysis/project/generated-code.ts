@@ -34,6 +34,7 @@ export function isMinified(text: string): boolean {
     const length = end - start;
     const longLine = length > LONG_LINE ? text.slice(start, end) : undefined;
     if (longLine?.startsWith('//')) continue;
+    // Three matches split a line into four parts.
     const hasThreeTightKeywords = longLine?.split(TIGHT_KEYWORD, 4).length === 4;
     balance += hasThreeTightKeywords ? length : -length;
   }

@@ -38,8 +38,8 @@ export function isIgnored(path: string, isFolder: boolean, lists: Ignored): bool
 }
 
 /**
- * A list for use inside a folder that a later list has brought back. Without this, it would still ignore all
- * that is in there.
+ * Adapts a list for use inside a folder. If the list ignores that folder, a later list has included it again
+ * with `!folder/`. The list then gets that exception too, or it would still ignore every file in there.
  */
 function listInside(folder: string, list: IgnoreList): IgnoreList {
   const name = `${relativePath(folder, list.folder)}/`;

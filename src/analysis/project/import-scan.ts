@@ -28,10 +28,11 @@ const BEFORE_SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"`/]/g;
 /** Whether a string that follows these tokens is a specifier. */
 function isSpecifierAfter(before: readonly Token[]): boolean {
   const isCall = before.at(-1)?.text === '(';
-  const [owner, keyword] = [-2, -1].map((at) => before.at(isCall ? at - 1 : at)?.text);
+  const keywordAt = isCall ? -2 : -1;
+  const keyword = before.at(keywordAt)?.text;
   if (keyword === 'require') return isCall;
   // A method such as `loader.import('name')` imports nothing.
-  if (owner === '.') return false;
+  if (before.at(keywordAt - 1)?.text === '.') return false;
   return keyword === 'import' || (keyword === 'from' && !isCall);
 }
 
@@ -40,6 +41,7 @@ function isSpecifierAfter(before: readonly Token[]): boolean {
  * without a leading `type`.
  */
 function clauseOf(before: readonly Token[]): { keyword: string | undefined; clause: string[] } {
+  // The keyword is searched for before the braces, since a binding may be named `import` or `export`.
   const open = before.at(-2)?.text === '}' ? before.findLastIndex(({ text }) => text === '{') : before.length;
   const start = before.findLastIndex(({ text }, at) => at < open && (text === 'import' || text === 'export'));
   const clause = before.slice(start + 1, -1).map(({ text }) => text);
@@ -124,6 +126,7 @@ export function importsIn(source: string, isInstalled = false): ScannedImports {
       noteSpecifier(copyOf(token.text.slice(1, -1)), before);
       before = [];
     } else if (token.start > lastKeyword && token.text !== '(') {
+      // No specifier can follow.
       break;
     } else {
       before.push(token);

@@ -125,6 +125,7 @@ export function loadModule(
   const key = `${parser ? idOf(parser) : 0} ${file}`;
   const version = versionOf(file);
   const known = cache.get(key);
+  // A map keeps the order of insertion, so deleting and adding an entry makes it the most recently used.
   if (cache.delete(key)) cachedBytes -= known?.size ?? 0;
   if (!version || version.size > MAX_FILE_BYTES) return undefined;
   const module = known?.stamp === version.stamp ? known.module : (lowered ?? lowerFile(file, parser));

@@ -36,6 +36,7 @@ export const nodesOf = oncePer((fn: IrFunction, module: IrModule): Node[] => {
       source?.users.push(node);
     }
     const earlier = 'to' in code ? latest.get(code.to) : undefined;
+    // Moving the constant of `count ?? 0` does not replace `count` as the source of the register.
     if (earlier && code.op === 'move' && code.alternative?.isFallback && typeof code.from === 'object') {
       earlier.hasDefault = true;
     } else if ('to' in code) {
@@ -59,7 +60,7 @@ const indexOf = oncePer((module: IrModule): Map<Subject | undefined, Node[]> => 
   return index;
 });
 
-/** The instructions of one kind that mention a variable, a function or the name of a property. */
+/** The instructions of one kind that mention a variable, a function or a key. Imports are under `import`. */
 export const find = (module: IrModule, op: Node['code']['op'], subject: Subject | undefined): Node[] =>
   (indexOf(module).get(subject) ?? []).filter(({ code }) => code.op === op);
 
@@ -213,6 +214,7 @@ export class References {
 
     // A container may inject an instance of a decorated class anywhere, and a base class may read any field.
     const isOpen = methods.some((fn) => fn.decorators.length > 0) || (code.prototype && keys.length > 0);
+    // The first property of a class's prototype is its constructor.
     const constructor = sources.get(code.properties[0]?.value);
     return constructor && !isOpen ? [{ node: constructor, keys: [RESULT, ...keys] }, ...selves] : undefined;
   }
@@ -226,10 +228,12 @@ export class References {
       const passedOn = [...importer.exports.values()].flatMap(
         (binding) => (typeof binding === 'string' ? importer.imports.get(binding) : binding)?.specifier ?? [],
       );
+      // A re-export is not followed, so the value escapes.
       if ([...passedOn, ...importer.reexports].some(isOurs)) return undefined;
       const holders = find(importer, 'import', 'import').flatMap((node) => {
         if (node.code.op !== 'import' || !isOurs(node.code.specifier)) return [];
         const { name } = node.code;
+        // A namespace import, or the default import of a CommonJS file, holds all exports.
         if (name === undefined || (name === 'default' && module.exports.size === 0)) return { node, keys };
         return name === keys[0] ? { node, keys: keys.slice(1) } : [];
       });

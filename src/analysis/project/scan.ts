@@ -12,8 +12,8 @@ const COMMENT = /^[ \t]*(?:\/\/.*|\/\*(?=[*\s])[^]*?\*\/)/gm;
 const JSDOC = /^[ \t]*\/\*\*.*(?:\r?\n[ \t]*\*.*)*$/;
 
 /**
- * The first sign of a template in a comment. The backtick that ends a template is not followed by a word, a
- * quote or a brace.
+ * Matches the first backtick or `${` in a comment. The group `opens` is set if a word, a quote or a brace
+ * follows the backtick. Such a backtick starts quoted code, and cannot be the end of a template.
  */
 const TEMPLATE_SIGN = /\\`|\$\{|`(?<opens>[\w$@#{'"`])?/;
 
@@ -25,7 +25,7 @@ const TYPE_DECLARATION =
   /\b(?:interface|type|abstract class|class(?= [\w$]+ \{[\w\s]+\([^{}]*\{\s*throw new )) ([\w$]+)(?=\s*(?:[<={]|extends\b|implements\b))/g;
 const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)|\bapp\.locals\.([\w$]+) = /g;
 
-/** A substring would keep the whole text in memory. */
+/** Copies a part of a text. A substring that is cached would keep the whole text in memory. */
 export const copyOf = (part: string): string => Buffer.from(part).toString();
 
 /** Whether a JSDoc comment gives a type. */
@@ -141,6 +141,7 @@ const DECLARATION = /\bconst ([\w$]+) = [\w$.?[\]]*$/;
  */
 export function mayCall(code: string, name: string): boolean {
   let isCalled = false;
+  // Each occurrence is data, or initialises a variable that is followed in turn, or else counts as a call.
   reachableFrom(code.includes(name) ? [name] : [], function* (next) {
     for (const at of occurrencesOf(code, next)) {
       const before = code.slice(Math.max(0, at - 200), at);

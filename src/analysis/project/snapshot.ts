@@ -47,7 +47,7 @@ export function refresh(): void {
   checks = [];
 }
 
-let runs = 0;
+let activeCommands = 0;
 
 /**
  * Runs a command that lints many files. Its lints share one check, so it must call {@link refresh} after it
@@ -55,22 +55,22 @@ let runs = 0;
  */
 export async function asOneRun<T>(command: () => T | Promise<T>): Promise<T> {
   refresh();
-  runs++;
+  activeCommands++;
   try {
     return await command();
   } finally {
-    runs--;
+    activeCommands--;
   }
 }
 
-/** Notes that a file is about to be linted. */
+/** Call this before each lint. It refreshes the snapshot, unless the process lints each file only once. */
 export function noteLint(file: string): void {
-  const stated = process.env['KAFKA_TRANSACTIONS_SINGLE_RUN'];
-  if (runs > 0 || (stated ? stated === 'true' : SEEMS_SINGLE_RUN)) return;
+  const singleRunSetting = process.env['KAFKA_TRANSACTIONS_SINGLE_RUN'];
+  if (activeCommands > 0 || (singleRunSetting ? singleRunSetting === 'true' : SEEMS_SINGLE_RUN)) return;
 
   // A second lint of the same file may follow an edit.
   const isExpired = lintedSinceCheck.has(file) || performance.now() - checkedAt > LIFETIME_MS;
-  if (stated || isExpired || checks.length <= FEW_OBSERVATIONS) refresh();
+  if (singleRunSetting || isExpired || checks.length <= FEW_OBSERVATIONS) refresh();
   lintedSinceCheck.add(file);
 }
 

@@ -36,13 +36,13 @@ export const barrelsBehind = (file: string, root: string): string[] =>
   scanFile(file).imports.flatMap(({ specifier, names = [] }) =>
     names.flatMap((name) => [
       ...reachableFrom(filesNamedBy([specifier], file, root).filter(isBarrel), (at) =>
-        sourcesOfName(at, name, root).filter((next) => isBarrel(next) && provides(next, name, root)),
+        sourcesOfName(at, name, root).filter((next) => isBarrel(next) && hasExporterBehind(next, name, root)),
       ),
     ]),
   );
 
-/** A barrel in which no declaration is found is listed as the exporter itself. */
-const provides = (barrel: string, name: string, root: string): boolean =>
+/** Whether a file behind a barrel exports a name. If none does, `filesExporting` lists only the barrel. */
+const hasExporterBehind = (barrel: string, name: string, root: string): boolean =>
   filesExporting(barrel, name, root).some((exporter) => exporter !== barrel);
 
 const exportersIn = perProject((file, root) =>
@@ -51,8 +51,8 @@ const exportersIn = perProject((file, root) =>
     const visited = reachableFrom([file], (at) => {
       const next = sourcesOfName(at, name, root);
       // A name that is forwarded to CommonJS, or to a package, has no declaration that a scan can find.
-      const isLast = scanFile(at).forwarded.has(name) && !next.some(isEsModule);
-      if (isLast || mentions(declaredExportsOf(at), name)) found.push(at);
+      const endsHere = scanFile(at).forwarded.has(name) && !next.some(isEsModule);
+      if (endsHere || mentions(declaredExportsOf(at), name)) found.push(at);
       return next;
     });
     if (found.length > 0 || !isBarrel(file)) return found;
@@ -113,6 +113,7 @@ export function exportersOf(imports: Iterable<ScannedImport>, file: string, root
 export const exportersOfImport = ({ specifier, name }: Import, file: string, root: string): string[] =>
   exportersOf([{ specifier, names: name === undefined ? undefined : [name] }], file, root);
 
+/** The files that provide what a file imports. */
 export const exportersFor = perProject((file, root): readonly string[] =>
   exportersOf(scanFile(file).imports, file, root),
 );

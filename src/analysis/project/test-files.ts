@@ -27,7 +27,7 @@ export const isTestFolder = (name: string): boolean => TEST_FOLDER.test(name);
 const hasTestFolder = (path: string): boolean => path.split(sep).some(isTestFolder);
 
 /**
- * Whether a file is a test, or lies in a folder of tests. Only folders below the project's root and the
+ * Whether a file is a test, or lies in a folder of tests. Only folders below both the project's root and the
  * working directory count, so that a project can itself be kept in a folder named `test`. `file` and `cwd`
  * are real paths.
  */

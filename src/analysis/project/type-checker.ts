@@ -92,6 +92,7 @@ function partsOf(program: ts.Program, type: ts.Type): readonly ts.Type[] {
 }
 
 function namedType(type: ts.Type): ClientType | undefined {
+  // The type of a class itself has the symbol of its instances, but is no client's value.
   const symbol = type.getConstructSignatures().length > 0 ? undefined : type.getSymbol();
   for (const { name, declarations = [] } of [type.aliasSymbol ?? [], symbol ?? []].flat()) {
     for (const declaration of declarations) {
@@ -120,6 +121,7 @@ const UNEXPORTED: ReadonlySet<string> = new Set(['producer', 'transaction', 'con
 
 function typeIn({ client: owner, shape }: ClientModule, name: string): ClientType | undefined {
   const exported = Object.hasOwn(shape.types, name) ? shape.types[name] : undefined;
+  // A type that is not exported is looked up as the profile would name it: `transaction` for `Transaction`.
   const { client, name: type } = resolveTypeName(
     owner,
     exported ?? name.charAt(0).toLowerCase() + name.slice(1),

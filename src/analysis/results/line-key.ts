@@ -4,6 +4,6 @@ import type { FileLine } from '../explanation.js';
 /** Identifies a line of the project in the runs of all files. The path is a real one. */
 export const lineKeyOf = ({ file, line }: FileLine): string => `${file}:${line}`;
 
-/** Identifies a call or a function likewise. */
+/** Identifies a call or a function in the runs of all files. */
 export const locationKey = ({ file, start, end }: Pick<Location, 'file' | 'start' | 'end'>): string =>
   `${file}:${start}-${end}`;

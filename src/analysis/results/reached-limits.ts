@@ -68,7 +68,7 @@ function limitKeyOf({ kind, site }: Run['limits'][number]): string {
  * Where the steps or states run out depends on all the code before, so such a limit is reported at its entry
  * point. If that is the top level or in another file, the limit is reported at its first operation.
  */
-function startOf(
+function siteToReportAt(
   entry: Site,
   firstOperation: Site | undefined,
   nodes: Nodes,
@@ -88,11 +88,14 @@ function executionLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reach
     const cutsTransaction = kind === 'steps' && firstOperation !== undefined;
     if (!mayHideMistake && !cutsTransaction) return undefined;
 
-    const isOfEntry = kind === 'states' || kind === 'steps';
-    const node = nodeOf(nodes, isOfEntry ? startOf(entry, firstOperation, nodes, ast) : site) ?? ast;
+    const isReportedAtEntry = kind === 'states' || kind === 'steps';
+    const node =
+      nodeOf(nodes, isReportedAtEntry ? siteToReportAt(entry, firstOperation, nodes, ast) : site) ?? ast;
     // What an import runs into at its top level is reported in the imported file.
     if ((node === ast || node.type === T.ImportDeclaration) && !hasTransaction(run)) return undefined;
-    const remote = isOfEntry ? undefined : remoteLocationOf(run.project.linted.file, userSite(site).at);
+    const remote = isReportedAtEntry
+      ? undefined
+      : remoteLocationOf(run.project.linted.file, userSite(site).at);
     return { kind, maximum: MAXIMA[kind], node, remote };
   }
 

@@ -68,7 +68,8 @@ export function hasOnlySchemas(file: string, scope: ProjectScope): boolean {
  */
 export const mayExportClient = perScope((scope) => {
   const { root } = scope;
-  const hasClient = onceByKey((file: string): boolean => {
+  /** Whether an export of a file leads to a transaction, or the file has one or creates a client. */
+  const mayHaveClientValue = onceByKey((file: string): boolean => {
     const { transacts, whole, hasExport, names } = reachOf(file, scope);
     return (
       transacts ||
@@ -83,6 +84,6 @@ export const mayExportClient = perScope((scope) => {
     if (!isInLargePackage(file, root) || importsClient(file, root)) return true;
     // The file and its direct imports, and the imports of each barrel or index file that is reached.
     const near = reachableFrom([file], (at) => (at === file || isIndex(at) ? dependenciesOf(at, root) : []));
-    return [...near].some(hasClient);
+    return [...near].some(mayHaveClientValue);
   });
 });

@@ -22,11 +22,11 @@ const HOLDS = 1;
 /** A flow fact: the value is a function that returns a transaction, or something that contains one. */
 const RETURNS = 2;
 
-const CHAINING: ReadonlySet<string | undefined> = new Set(['then', 'catch', 'finally', 'bind']);
+const CHAINING_METHODS: ReadonlySet<string | undefined> = new Set(['then', 'catch', 'finally', 'bind']);
 /**
  * The methods that store an argument: those of collections and of `AsyncLocalStorage`, and `Object.assign`.
  */
-const KEEPING = new Set([...STORING_METHODS, 'run', 'enterWith', 'assign']);
+const KEEPING_METHODS = new Set([...STORING_METHODS, 'run', 'enterWith', 'assign']);
 
 interface Exposure {
   /**
@@ -53,16 +53,16 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
   const passesTransaction = ({ args }: Call): boolean =>
     args.some(({ value }) => flow.of(value) & HOLDS && flow.makerOf(value)?.op !== 'closure');
 
-  function mayReturnTransaction(call: Call, name: string, transacts: boolean): boolean {
+  function mayReturnTransaction(call: Call, name: string, runsTransactionInside: boolean): boolean {
     if (BEGIN_METHODS.includes(name) || BEGIN_METHODS.includes(`${name}()`)) return true;
     if ((flow.of(call.callee) | flow.at(methodOf(call))) & RETURNS) return true;
     // The flow does not show what a function of another file returns.
-    return transacts && !functions.some((fn) => fn.name === name);
+    return runsTransactionInside && !functions.some((fn) => fn.name === name);
   }
 
   /** Whether the arguments go only to this module's code: to one of its functions, or along a promise. */
   function keepsArgumentsLocal({ isMethod }: Call, name: string): boolean {
-    if (CHAINING.has(name)) return name !== 'bind';
+    if (CHAINING_METHODS.has(name)) return name !== 'bind';
     return !isMethod && functionNamesIn(module).has(name);
   }
 
@@ -70,15 +70,15 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
     const name = call.path.at(-1) ?? '';
     const isImported = isImportedFromProject(call);
     if (passesTransaction(call)) {
-      seen.keeping ||= isImported || KEEPING.has(methodOf(call));
+      seen.keeping ||= isImported || KEEPING_METHODS.has(methodOf(call));
       flow.passTo(call.callee, HOLDS);
     }
 
-    const chained = CHAINING.has(methodOf(call)) ? flow.of(call.receiver) : 0;
-    const transacts = ((names.get(name) ?? 0) & DIRECT) !== 0;
-    const returnsTransaction = mayReturnTransaction(call, name, transacts);
+    const chained = CHAINING_METHODS.has(methodOf(call)) ? flow.of(call.receiver) : 0;
+    const runsTransactionInside = ((names.get(name) ?? 0) & DIRECT) !== 0;
+    const returnsTransaction = mayReturnTransaction(call, name, runsTransactionInside);
     // A callback may get the transaction, as in `withTransaction((tx) => …)` or `begun.then((tx) => …)`.
-    const forCallbacks = returnsTransaction || transacts ? HOLDS : chained & HOLDS;
+    const forCallbacks = returnsTransaction || runsTransactionInside ? HOLDS : chained & HOLDS;
     for (const { value } of call.args) flow.passTo(value, forCallbacks);
 
     seen.begin ||= returnsTransaction;
@@ -96,10 +96,10 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
         return [...code.fn.captures].some((variable) => flow.at(variable) & HOLDS) ? HOLDS : 0;
       case 'return':
         seen.sharing ||= flow.of(code.value) !== 0;
-        flow.add(fn, flow.of(code.value) && RETURNS);
+        if (flow.of(code.value) !== 0) flow.add(fn, RETURNS);
         return 0;
       case 'write': {
-        const isOuterVariable = code.variable.depth < Math.max(1, fn.depth);
+        const isOuterVariable = code.variable.depth === 0 || code.variable.depth < fn.depth;
         seen.keeping ||= isOuterVariable && (flow.of(code.from) & HOLDS) !== 0;
         return 0;
       }
@@ -143,9 +143,10 @@ function declaresTransaction(module: IrModule, scope: ProjectScope): boolean {
   ];
 
   const forwarded = [...exports.values()].flatMap((binding) => {
-    const { specifier, name = 'Transaction' } =
-      (typeof binding === 'string' ? imports.get(binding) : binding) ?? {};
-    return specifier !== undefined && (name === 'Transaction' || name === 'KafkaJS') ? specifier : [];
+    const { specifier, name } = (typeof binding === 'string' ? imports.get(binding) : binding) ?? {};
+    // Without a name, the whole module is exported. `KafkaJS` is the namespace of Confluent's client.
+    const mayHaveType = name === undefined || name === 'Transaction' || name === 'KafkaJS';
+    return specifier !== undefined && mayHaveType ? specifier : [];
   });
   return (
     declared.some((type) => hasTransactionType(type, module, scope.root)) ||
@@ -164,7 +165,7 @@ const importsClientWithoutHandles = (file: string, root: string): boolean =>
     return client !== undefined && profileOf(client).behaviour.operationsOn === 'producer';
   });
 
-const lacksHandles = perScope(({ root }) =>
+const reachesClientWithoutHandles = perScope(({ root }) =>
   reachability(
     (file: string) => dependenciesOf(file, root),
     (file) => importsClientWithoutHandles(file, root),
@@ -181,7 +182,7 @@ export const sharesTransaction = perScope((scope) =>
     (file) => {
       if (!isTransactionFile(file, scope.root)) return false;
       const module = loadModule(file, scope.parser);
-      return !module || lacksHandles(scope)(file) || !exposureOf(module, scope).isPrivate;
+      return !module || reachesClientWithoutHandles(scope)(file) || !exposureOf(module, scope).isPrivate;
     },
   ),
 );
@@ -198,7 +199,7 @@ export const exposesTransaction = perScope((scope) => {
     // With a client that has no transaction object, the producer is the transaction. But it may not be
     // transactional, so the file or an importer must also seem to use transactions.
     if (
-      lacksHandles(scope)(file) &&
+      reachesClientWithoutHandles(scope)(file) &&
       [file, ...importersOf(file, root)].some((other) => isTransactionFile(other, root))
     ) {
       return true;

@@ -21,12 +21,13 @@ import { allInstructionsOf } from '../ir/uses.js';
 export type Code = Instruction | Terminator;
 
 /**
- * Something that facts are attached to: a variable, a function, all parameters of a function together, one
- * of them, or a property name.
+ * Something that facts are attached to: a variable, a function, a property name, all parameters of a
+ * function together (its array `parameters`), or one of them (see `parameterPlacesOf`).
  */
-type FlowNode = Variable | IrFunction | IrFunction['parameters'] | string;
+type Place = Variable | IrFunction | IrFunction['parameters'] | string;
 
-const parameterPlacesOf = oncePer(({ parameters }: IrFunction): FlowNode[] =>
+/** A place for each parameter. Register numbers repeat between functions, so each key is a new array. */
+const parameterPlacesOf = oncePer(({ parameters }: IrFunction): Place[] =>
   parameters.map((register) => [register]),
 );
 
@@ -40,7 +41,7 @@ export const methodOf = ({ isMethod, callee }: Call): string | undefined =>
 /** The methods with which a collection keeps an argument. */
 export const STORING_METHODS: ReadonlySet<string | undefined> = new Set(['set', 'add', 'push', 'unshift']);
 
-function placeReadBy(code: Code | undefined): Exclude<FlowNode, unknown[]> | undefined {
+function placeReadBy(code: Code | undefined): Exclude<Place, unknown[]> | undefined {
   if (code?.op === 'read') return code.variable;
   if (code?.op === 'closure') return code.fn;
   return code?.op === 'load' ? keyName(code.key) : undefined;
@@ -51,24 +52,23 @@ export class Flow {
    * What may flow into each place, as a bit set. The user of this class defines the bits, such as "may begin
    * a transaction".
    */
-  readonly facts = new Map<FlowNode, number>();
-  /**
-   * For each register of the current function, the same bit set, and the instruction that produced its value.
-   */
+  readonly facts = new Map<Place, number>();
+  /** The facts of each register of the current function. */
   #values: number[] = [];
+  /** For each of those registers, the instruction that produced its value. */
   #makers: (Code | undefined)[] = [];
   #current: IrFunction | undefined;
   /**
    * The functions that have read each place, and the worklist of functions to visit again because such a
    * place has changed.
    */
-  readonly #readers = new Map<FlowNode, IrFunction[]>();
+  readonly #readers = new Map<Place, IrFunction[]>();
   readonly #worklist = new Set<IrFunction>();
 
   constructor(protected readonly module: IrModule) {}
 
   /** The facts of a place. The current function is visited again if they change. */
-  at(place: FlowNode | undefined): number {
+  at(place: Place | undefined): number {
     if (place === undefined) return 0;
     const readers = this.#readers.get(place);
     if (this.#current && readers?.at(-1) !== this.#current) {
@@ -78,7 +78,7 @@ export class Flow {
     return this.facts.get(place) ?? 0;
   }
 
-  add(place: FlowNode | undefined, facts: number): void {
+  add(place: Place | undefined, facts: number): void {
     if (facts === 0 || place === undefined) return;
     const known = this.facts.get(place) ?? 0;
     if ((facts & ~known) === 0) return;
@@ -112,15 +112,18 @@ export class Flow {
 
   /**
    * Adds facts to the parameters of each function of the module that `callee` may refer to, directly or by
-   * name. With an index, only that parameter gets them.
+   * name. If the function has a parameter at `index`, only that one gets them. Otherwise all do.
    */
-  passTo(callee: Operand, facts: number, index = -1): void {
-    const origin = facts === 0 ? undefined : (keyName(callee) ?? this.originOf(callee));
+  passTo(callee: Operand, facts: number, index?: number): void {
+    if (facts === 0) return;
+    // The callee of a method call is the method's key.
+    const origin = keyName(callee) ?? this.originOf(callee);
     if (origin === undefined) return;
     const name = typeof origin === 'string' ? origin : origin.name;
     for (const fn of this.module.functions) {
       if (fn === origin || (name !== undefined && fn.name === name)) {
-        this.add(parameterPlacesOf(fn)[index] ?? fn.parameters, facts);
+        const parameter = index === undefined ? undefined : parameterPlacesOf(fn)[index];
+        this.add(parameter ?? fn.parameters, facts);
       }
     }
   }
@@ -153,6 +156,7 @@ export class Flow {
       this.#current = fn;
       this.#values = [];
       this.#makers = [];
+      // The rest parameter has no place of its own, so it gets only the facts that all parameters share.
       for (const [index, register] of [...fn.parameters, REST].entries()) {
         this.#values[register] = this.at(fn.parameters) | this.at(parameterPlacesOf(fn)[index]);
       }

@@ -22,16 +22,18 @@ export const implementationsIn = perProject((typeFile, root): ReadonlyMap<string
   const classes = (types.length > 0 ? [typeFile, ...importersOf(typeFile, root)] : []).flatMap((file) =>
     scanFile(file).derivedClasses.map((derived) => ({ ...derived, file })),
   );
-  /**
-   * Do not follow imports through the interface's own file: every implementation imports it, so it cannot
-   * tell them apart. Another implementation counts only if it is imported directly, as by a decorator. A
-   * longer chain of imports may lead there through shared types or settings.
-   */
+  /** Whether the file of a class, or one that it imports directly or indirectly, passes a test. */
   const uses = ({ file, bases }: (typeof classes)[number], test: (used: string) => boolean): boolean => {
-    const isSibling = (other: string): boolean =>
+    const hasImplementation = (other: string): boolean =>
       classes.some((derived) => derived.file === other && derived.bases.some((base) => bases.includes(base)));
-    const importsOf = (at: string): string[] =>
-      exportersFor(at, root).filter((next) => next !== typeFile && (at === file || !isSibling(next)));
+    const isFollowed = (importer: string, imported: string): boolean => {
+      // Every implementation imports the interface's file, so that file cannot tell them apart.
+      if (imported === typeFile) return false;
+      // A class that wraps another implementation imports it directly. A longer chain of imports may lead
+      // there by chance, through shared types or settings.
+      return importer === file || !hasImplementation(imported);
+    };
+    const importsOf = (at: string): string[] => exportersFor(at, root).filter((next) => isFollowed(at, next));
     return [...reachableFrom([file], importsOf)].some(test);
   };
   /** The tests that choose among several implementations, in the order in which they are tried. */

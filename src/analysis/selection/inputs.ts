@@ -40,10 +40,9 @@ const listenerFilesOf = (file: string, root: string): string[] =>
 function directInputsOf(file: string, root: string): string[] {
   const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
   const { usesTransaction, operates } = scanFile(file).spelling;
-  const mayTransact =
-    importers.length > 0 ||
-    usesTransaction ||
-    (operates ? reachesExposure : reachesTransactionFile)(file, root);
+  // A file with a send, commit or abort may also use a transaction that an import only exposes.
+  const importsTransaction = operates ? reachesExposure : reachesTransactionFile;
+  const mayTransact = importers.length > 0 || usesTransaction || importsTransaction(file, root);
   return mayTransact
     ? [
         ...importers,
@@ -91,6 +90,8 @@ export function dependenceOn(
     if (importsChanged(file) || mayHaveChangedHandler(file)) return true;
     // `wiring` may execute the importers, so the import graph is asked first.
     const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
-    return importers.some(mayInjectChanged) && (wiring?.()?.some(mayInjectChanged) ?? true);
+    if (!importers.some(mayInjectChanged)) return false;
+    const injectors = wiring?.();
+    return injectors === undefined || injectors.some(mayInjectChanged);
   };
 }

@@ -31,5 +31,6 @@ export function ownerOf(
   if (receiver?.op !== 'read') return undefined;
   const { variable } = receiver;
   if (variable.name === 'this') return functionNamesIn(module).has(name) ? 'module' : undefined;
-  return variable.depth === 0 && variable.writeCount === 1 ? module.imports.get(variable.name) : undefined;
+  const isTopLevelConstant = variable.depth === 0 && variable.writeCount === 1;
+  return isTopLevelConstant ? module.imports.get(variable.name) : undefined;
 }

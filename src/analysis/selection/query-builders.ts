@@ -13,6 +13,7 @@ const isBareTransactionCall = ({ path, args }: Call): boolean =>
 /** The calls of `transaction()` in a function whose result is used as such a builder. */
 export const builderCallsIn = oncePer((fn: IrFunction): readonly Call[] => {
   const calls = fn.names.has('transaction()') ? instructionsOf([fn], 'call') : [];
+  // In a chain of calls, all start at the same offset, and each one's path extends that of the one before.
   const isContinued = (first: Call): boolean =>
     calls.some(
       ({ at, path }) => at.start === first.at.start && BUILDER_METHOD.test(path[first.path.length] ?? ''),
@@ -21,13 +22,11 @@ export const builderCallsIn = oncePer((fn: IrFunction): readonly Call[] => {
 });
 
 /** Whether a module has such calls, and no other `transaction()`, send, commit or abort. */
-export const hasOnlyBuilders = oncePer(
-  ({ main: { names }, functions }: IrModule): boolean =>
-    [...SEND_METHODS, ...TRANSACTION_METHODS].every(
-      (name) => names.has(name) === (name === 'transaction()'),
-    ) &&
-    functions.some((fn) => builderCallsIn(fn).length > 0) &&
-    functions.every(
-      (fn) => instructionsOf([fn], 'call').filter(isBareTransactionCall).length === builderCallsIn(fn).length,
-    ),
-);
+export const hasOnlyBuilders = oncePer(({ main: { names }, functions }: IrModule): boolean => {
+  const used = [...SEND_METHODS, ...TRANSACTION_METHODS].filter((name) => names.has(name));
+  if (used.length === 0 || used.some((name) => name !== 'transaction()')) return false;
+
+  const areAllBuilders = (fn: IrFunction): boolean =>
+    instructionsOf([fn], 'call').filter(isBareTransactionCall).length === builderCallsIn(fn).length;
+  return functions.some((fn) => builderCallsIn(fn).length > 0) && functions.every(areAllBuilders);
+});

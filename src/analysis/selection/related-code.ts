@@ -13,13 +13,13 @@ const relatedAmong = oncePer((sources: readonly string[], root: string): readonl
   sources.filter((source) => reachesTransactionFile(source, root)),
 );
 
-/** Those files of a file's package. The same list is returned for the whole package. */
+/** The files of a file's package that can reach a transaction. The whole package shares one list. */
 export const relatedFilesNear = (file: string, root: string): readonly string[] =>
   relatedAmong(sourcesNear(file, root), root);
 
 interface Words {
   readonly count: number;
-  /** Separated by spaces. */
+  /** Each word once, separated by spaces. */
   readonly distinct: string;
 }
 

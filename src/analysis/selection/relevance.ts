@@ -61,6 +61,7 @@ const callsIn = oncePer(({ functions }: IrModule) => instructionsOf(functions, '
 export function mayUseOnProducer(module: IrModule, method: string, producer: string | undefined): boolean {
   if (!module.main.names.has(usedNameOf(method))) return false;
   const receivers = callsIn(module).flatMap(({ path }) => (path.at(-1) === method ? path.slice(-2, -1) : []));
+  // Without a named receiver, nothing rules a producer out.
   return receivers.length === 0 || receivers.some((name) => name === producer || mentionsProducer(name));
 }
 
@@ -98,7 +99,7 @@ export function relevanceOf(
 
 const PROMISE_METHODS = ['then', 'catch', 'all', 'allSettled', 'any', 'race'];
 
-/** Whether a module does more than call a method: it has a handler or a callback on the way there. */
+/** Whether a function that leads to a call of `method` has a `try`, a promise method or a callback. */
 export const mayHandleErrorsOf = (method: string, module: IrModule): boolean =>
   [...relevanceOf(module, [method]).functions].some(({ depth, names, blocks }) => {
     // The top level does not count, and a nested function may be a callback.

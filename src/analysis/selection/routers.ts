@@ -35,7 +35,7 @@ export function hasManyRouters(file: string, root: string): boolean {
   return sources.length > MAX_EXECUTED_ROUTERS && routerCountIn(sources) > MAX_EXECUTED_ROUTERS;
 }
 
-/** An error handler is added after the routes, so a file that ends with a route need not be executed. */
+/** Whether a route follows the last `.use(`. An error handler would be added after the routes. */
 const endsWithRoute = perSnapshot((file): boolean => {
   const text = readSource(file) ?? '';
   return /\.(?:get|post|put|patch|delete)\(\s*['"`]\//.test(text.slice(text.lastIndexOf('.use(') + 1));

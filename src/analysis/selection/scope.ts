@@ -17,11 +17,12 @@ export type ProjectScope = AnalysisScope & { readonly root: string };
 
 export const isInProject = (scope: AnalysisScope): scope is ProjectScope => scope.root !== undefined;
 
+/** The cache key for a scope without a parser, since `oncePer` needs an object. */
 const NO_PARSER = {};
 
 /**
  * Caches a value for each scope until the project's files change. `compute` receives only the fields of
- * `Scope`, so it cannot depend on anything outside the cache key.
+ * `ProjectScope`, so it cannot depend on anything outside the cache key.
  */
 export function perScope<V>(compute: (scope: ProjectScope) => V): (scope: ProjectScope) => V {
   const inProject = perProject((cwd, root) =>

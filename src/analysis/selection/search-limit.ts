@@ -36,15 +36,18 @@ function distancesOf(files: readonly string[], root: string): Map<string, number
   return distances;
 }
 
-/** The files that construct a service are close to its publisher and have many imports, so those are kept. */
+/**
+ * The files that the limit leaves out. Those that reach a transaction are kept first. Within a rank, files
+ * with many imports and a short distance are preferred, because such files construct the services.
+ */
 const excludedAmong = oncePer((sources: readonly string[], root: string): ReadonlySet<string> => {
   const files = sources.filter((file) => reachesKafka(file, root));
   if (files.length <= MAX_SEARCHED_FILES) return new Set();
   const distances = distancesOf(files, root);
   const scoreOf = (file: string): number =>
     dependenciesOf(file, root).length / 2 ** (distances.get(file) ?? Infinity);
-  const groupOf = (file: string): number => (reachesTransactionFile(file, root) ? 0 : 1);
-  files.sort((a, b) => groupOf(a) - groupOf(b) || scoreOf(b) - scoreOf(a));
+  const rankOf = (file: string): number => (reachesTransactionFile(file, root) ? 0 : 1);
+  files.sort((a, b) => rankOf(a) - rankOf(b) || scoreOf(b) - scoreOf(a));
   return new Set(files.slice(MAX_SEARCHED_FILES));
 });
 

@@ -28,11 +28,13 @@ export const Spread = {
   Hops: 256 | 512 | 1024,
 } as const;
 
+/** All bits below the lowest one of `Spread`. */
+const ACCESS_BITS = Spread.Property - 1;
+
 export const NO_NAMES: Names = new Map();
 
 /** The access of a name, without the bits of its spread. */
-export const accessOf = (names: Names, name: string): number =>
-  (names.get(name) ?? 0) & (Spread.Property - 1);
+export const accessOf = (names: Names, name: string): number => (names.get(name) ?? 0) & ACCESS_BITS;
 
 export const hasSpread = (names: Names, name: string, spread: number): boolean =>
   ((names.get(name) ?? 0) & spread) !== 0;
@@ -81,6 +83,7 @@ export const passedOnNearby = oncePer(
     new Map(
       [...passedOn(names)]
         .filter(([, bits]) => bits & Spread.Hops)
+        // Shifting the counter to the right uses up one hop.
         .map(([name, bits]) => [name, (bits & ~Spread.Hops) | ((bits >> 1) & Spread.Hops)]),
     ),
 );

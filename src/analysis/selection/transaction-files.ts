@@ -2,7 +2,7 @@
  * The first step of the selection: the files that begin or end a Kafka transaction, and whether a file
  * depends on one.
  */
-import { perProject } from '../project/snapshot.js';
+import { perProject, perSnapshot } from '../project/snapshot.js';
 import { scanFile } from '../project/file-scan.js';
 import { importsClient, namesClient, exportersFor } from '../project/source-files.js';
 import { reachability } from '../../support/work-list.js';
@@ -22,12 +22,13 @@ export const dependenciesOf = perProject((file, root): readonly string[] => [
 export function isTransactionFile(file: string, root: string): boolean {
   const { spelling } = scanFile(file);
   const { isKafkaLike, hasBoundary, begins, mentionsTransaction, isDatabaseLike } = spelling;
-  // A consumer has a `commit` too.
+  // A consumer has a `commit` too, so even with a client the text must have the word "transaction".
   if (hasBoundary && mentionsTransaction && importsClient(file, root)) return true;
   if (isDatabaseLike) return false;
 
-  const isFragment = hasBoundary && spelling.identifiesClient && !spelling.hasOnlySessions;
-  return isKafkaLike || isFragment || (begins && reachesClient(file, root));
+  // For example, a helper that only calls `producer.commitTransaction()`
+  const hasKafkaBoundary = hasBoundary && spelling.identifiesClient && !spelling.hasOnlyDatabaseSessions;
+  return isKafkaLike || hasKafkaBoundary || (begins && reachesClient(file, root));
 }
 
 /**
@@ -36,30 +37,33 @@ export function isTransactionFile(file: string, root: string): boolean {
  */
 export function mayExpose(file: string, root: string): boolean {
   const { spelling, imports, stars, forwarded } = scanFile(file);
-  // The imports through which the file may get or re-export a client's `Transaction` type
-  const withType = imports.filter(({ specifier, names }) => {
-    if (stars.includes(specifier) || forwarded.get('KafkaJS') === specifier) return true;
-    const mayTakeType = names?.some((name) => name === 'Transaction' || name === 'KafkaJS') ?? true;
+  // The imports through which the file may get or re-export a `Transaction` type. Confluent's client has that
+  // type in its namespace `KafkaJS`.
+  const typeImports = imports.filter(({ specifier, names }) => {
+    const mayReexportType = stars.includes(specifier) || forwarded.get('KafkaJS') === specifier;
+    if (mayReexportType) return true;
+    // An import without a list of names, such as `import * as kafka`, may take any export.
+    const mayTakeType = !names || names.includes('Transaction') || names.includes('KafkaJS');
     return spelling.namesType && mayTakeType;
   });
   return (
     isTransactionFile(file, root) ||
     (spelling.declaresTransaction && reachesClient(file, root)) ||
-    namesClient(withType, file, root)
+    namesClient(typeImports, file, root)
   );
 }
 
 type FileTest = (file: string, root: string) => boolean;
 
-/** Extends a test to all that a file depends on, directly or indirectly. */
+/** Returns a test of whether a file, or one that it depends on directly or indirectly, passes `test`. */
 function throughDependencies(test: FileTest): FileTest {
-  const inProject = perProject((_, root) =>
+  const inProject = perSnapshot((root) =>
     reachability(
       (file: string) => dependenciesOf(file, root),
       (file) => test(file, root),
     ),
   );
-  return (file, root) => inProject('', root)(file);
+  return (file, root) => inProject(root)(file);
 }
 
 export const reachesTransactionFile = throughDependencies(isTransactionFile);

@@ -40,6 +40,7 @@ const TRANSACTION = /^(?:begin)?transaction$/i;
 /** Whether a type has a client's `Transaction` in it, or is derived from a method that begins one. */
 export const hasTransactionType = (type: TypeExpression, module: IrModule, root: string): boolean =>
   partsOf(type, module).some((part) => {
+    // `Producer['transaction']` and `typeof producer.transaction`
     if (part.is === 'index') return TRANSACTION.test(part.key);
     if (part.is === 'typeof') return TRANSACTION.test(part.path.at(-1) ?? '');
     const imported = importOf(part, module);

@@ -20,6 +20,7 @@ const escapingImportsOf = oncePer((module: IrModule): ReadonlySet<string> => {
   const flow = new Flow(module);
   const add = (operand: Operand | undefined): void => {
     if (operand === undefined) return;
+    // The name of the member matters only for `this`, which is no import.
     const owner = ownerOf(flow.makerOf(operand), '', module);
     if (typeof owner === 'object') specifiers.add(owner.specifier);
   };
@@ -48,9 +49,11 @@ export function unrelatedCallTest(module: IrModule, roles: CallRoles, root: stri
       : undefined;
   };
   // One import may read what another was given, as after `registry.set(bus)`.
-  const injects = lazy(() => [...roles.keys()].some((call) => specifierWithoutKafka(call) !== undefined));
+  const passesPublisherToImport = lazy(() =>
+    [...roles.keys()].some((call) => specifierWithoutKafka(call) !== undefined),
+  );
   return (call) => {
     const specifier = call.isMethod ? specifierWithoutKafka(call) : undefined;
-    return specifier !== undefined && !injects() && !escapingImportsOf(module).has(specifier);
+    return specifier !== undefined && !passesPublisherToImport() && !escapingImportsOf(module).has(specifier);
   };
 }

@@ -55,6 +55,7 @@ function isUsingUnsavedFunction(
   ];
   const saved = new Set(namesOf(loadModule(file, parser)));
   const used = loadModule(other, parser)?.main.names;
+  // Each importer chooses its own name for a default export or `module.exports`, so it may be used.
   return namesOf(lower()).some(
     (name) => !saved.has(name) && (name === 'default' || name === 'exports' || used?.has(name)),
   );
@@ -95,24 +96,25 @@ export const wiringFilesOf = oncePer((subject: Subject, scope: ProjectScope): st
   const { hasBoundary, operates, isKafkaLike, isDatabaseLike } = spellingOf(code);
 
   // The text is tested first, which saves lowering most files.
-  const usesAs = (kind: 'used' | 'members' | 'called', name: string): boolean => {
+  const usesInjectedAs = (kind: 'used' | 'members' | 'called', name: string): boolean => {
     const module = mayCall(code, name) ? lower() : undefined;
     return module !== undefined && injectedNamesIn(module)[kind].has(name);
   };
-  const uses = onceByKey((name: string) => usesAs('used', name));
-  const calls = onceByKey((name: string) => usesAs('called', name));
+  const usesInjected = onceByKey((name: string) => usesInjectedAs('used', name));
+  const callsInjected = onceByKey((name: string) => usesInjectedAs('called', name));
   // In a large package, data often shares a function's name, as in `save(filter, update)` or `page.cursor`.
   const isData = (name: string, other: string): boolean => {
-    if (calls(name) || !isInLargePackage(file, root)) return false;
+    if (callsInjected(name) || !isInLargePackage(file, root)) return false;
     const { names, passed } = reachOf(other, scope);
-    return usesAs('members', name) ? accessOf(names, name) === Access.Result : !passed.has(name);
+    // A member is data if `other` knows it only as a result. A parameter is, unless `other` passes it.
+    return usesInjectedAs('members', name) ? accessOf(names, name) === Access.Result : !passed.has(name);
   };
   // A common name such as `update` counts only where it is called, or comes from a direct importer.
   const mayGet = (name: string, other: string): boolean => {
     const isDistinctive = hasSpread(reachOf(other, scope).names, name, Spread.Distinctive);
-    if (isDistinctive || !isCommonName(name, file, root)) return uses(name);
+    if (isDistinctive || !isCommonName(name, file, root)) return usesInjected(name);
     if (looksLikeLogLevel(name)) return false;
-    return dependenciesOf(other, root).includes(file) ? uses(name) : calls(name);
+    return dependenciesOf(other, root).includes(file) ? usesInjected(name) : callsInjected(name);
   };
   // The file may pass an injected producer on to an imported helper that runs the transaction.
   const usesHelper = lazy(
@@ -141,7 +143,7 @@ export const wiringFilesOf = oncePer((subject: Subject, scope: ProjectScope): st
       return true;
     }
     if (usesHelper() || passesPublisher(other) || mayPassPublisherObject(other, subject, scope)) return true;
-    return operates && mayPassTransaction(other, subject, scope) && OPERATIONS.some(uses);
+    return operates && mayPassTransaction(other, subject, scope) && OPERATIONS.some(usesInjected);
   }
 
   const callers = possibleCallersOf(subject, decorators, root);
@@ -171,7 +173,8 @@ export function selectWiring(
     for (const injection of added) seen.add(injection);
     if (added.length > 0) return true;
 
-    // A repeated decoration counts too, but in a large package only from a file that attaches it itself.
+    // A file whose decorations were all seen before is kept too. In a large package, that holds only for a
+    // file that makes the decoration itself.
     if (names.length > 0 && (decorators.includes(other) || !isInLargePackage(file, root))) return true;
     return isUsingUnsavedFunction(other, subject, scope);
   });

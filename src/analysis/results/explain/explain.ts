@@ -115,26 +115,26 @@ function transactionsOf(
   );
   const operations = [...recording.operations.values()].filter(isOfTransaction);
   const begins = new Map(operations.flatMap(({ site, begin }) => (begin ? [[site, begin] as const] : [])));
-  /** A helper in another file begins a transaction of its own for each call in the analysed file. */
+  /** Identifies a transaction. A begin in another file counts once for each call in the analysed file. */
   const transactionKeyOf = (site: Site, begin = begins.get(site)): string => {
     const anchor = begin ? userSite(begin) : entrySiteOf(site);
     return `${locationKey(anchor.at)} ${nodeOf(nodes, anchor)?.range.join() ?? ''}`;
   };
 
-  const paths = new Map([...recording.unknownCalls].map(([{ at }, path]) => [at, path]));
+  const unknownCalleePaths = new Map([...recording.unknownCalls].map(([{ at }, path]) => [at, path]));
   const calleeAt = (site: Site): string | undefined => {
     const node = nodes.get(site.at);
     if (node?.type === T.CallExpression || node?.type === T.NewExpression) {
       return text.slice(...node.callee.range);
     }
-    const path = userSite(site) === site ? paths.get(site.at) : undefined;
+    const path = userSite(site) === site ? unknownCalleePaths.get(site.at) : undefined;
     return path?.length ? path.join('.') : undefined;
   };
   const testAt = ({ at }: Site): string | undefined => {
     const node = nodes.get(at);
     return node && text.slice(...node.range);
   };
-  /** Says so if a call counts as a recovery because of its name. */
+  /** Gives a stop the reason `recovery-name` if its call counts as a recovery because of its name. */
   const withGuess = <S extends Stop | DroppedFindings>(stop: S): S => {
     const isUnknown = stop.reason === 'unknown-code' || stop.reason === 'may-exit';
     const isGuessed = isUnknown && recoveryNamedBy(stop.callee?.split('.') ?? []) !== undefined;
@@ -154,6 +154,7 @@ function transactionsOf(
 
     const reports = run.reports.filter(({ call, origin }) => transactionKeyOf(call, origin?.begin) === key);
     const isLeftOpen = reports.some(({ kind }) => kind === 'left-open');
+    // A finding about the open transaction already says that it outlives its entry point.
     const stops = recorded.filter(
       ({ raisedAt, begin, reason }) =>
         transactionKeyOf(raisedAt, begin) === key && !(isLeftOpen && reason === 'outlives'),

@@ -24,6 +24,7 @@ export function oneSidedTests(
     tested(state, { taint }, site, isBranch) {
       if (!isBranch) return;
       for (const { bit, table, origins } of state.errors) {
+        // Only the errors of a Kafka operation have a `table`. `bit & taint`: the test reads that error.
         if (table && bit & taint) for (const origin of origins) appendTo(errorTests, site, origin);
       }
     },

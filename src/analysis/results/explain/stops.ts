@@ -61,11 +61,11 @@ export function recordStops(
   { interpreter, fates }: CheckContext,
   { stops, operations, creations, unknownCalls, entries }: Recording,
 ): Observer {
-  /** The error origins whose error has gone no further. Their reactions are known only at the end. */
+  /** The origins of the errors that a path has not thrown on. Their reactions are known only at the end. */
   const dropped = new Set<ErrorOrigin>();
   const endings: { readonly origins: readonly ErrorOrigin[]; readonly ending: () => Ending }[] = [];
   const emits = new Set<Site>();
-  const tests = oneSidedTests(interpreter, stopError);
+  const tests = oneSidedTests(interpreter, noteErrorStop);
 
   function add(stop: RecordedStop): void {
     const { site, reason, subject, begin, raisedAt } = stop;
@@ -73,7 +73,7 @@ export function recordStops(
     stops.set(key, { ...stop, errors: new Set([...(stops.get(key)?.errors ?? []), ...(stop.errors ?? [])]) });
   }
 
-  function stopError(
+  function noteErrorStop(
     { call, begin, mask, site: raisedAt }: ErrorOrigin,
     site: Site,
     reason: StopReason,
@@ -82,11 +82,11 @@ export function recordStops(
     add({ site, reason, subject: call?.table.operation ?? 'own', begin, raisedAt, errors });
   }
 
-  function stopAllOrigins({ origins }: ErrorRecord, site: Site, reason: StopReason): void {
-    for (const origin of origins) stopError(origin, site, reason);
+  function noteStopOfAllOrigins({ origins }: ErrorRecord, site: Site, reason: StopReason): void {
+    for (const origin of origins) noteErrorStop(origin, site, reason);
   }
 
-  function stopTransaction({ begin }: Session, site: Site, reason: StopReason): void {
+  function noteTransactionStop({ begin }: Session, site: Site, reason: StopReason): void {
     add({ site, reason, subject: 'transaction', begin, raisedAt: site });
   }
 
@@ -94,7 +94,7 @@ export function recordStops(
     for (const origin of origins) {
       for (const { site, reason } of nestingOf(origin.doubt)) {
         // An escape was noted when it happened.
-        if (reason !== DoubtReason.Escape) stopError(origin, site, DOUBT_REASONS[reason]);
+        if (reason !== DoubtReason.Escape) noteErrorStop(origin, site, DOUBT_REASONS[reason]);
       }
     }
   }
@@ -102,32 +102,32 @@ export function recordStops(
   function noteDropped(error: ErrorRecord): void {
     for (const origin of error.origins) {
       dropped.add(origin);
-      if (has(error, Status.Returned)) stopError(origin, origin.handler ?? origin.site, 'result');
+      if (has(error, Status.Returned)) noteErrorStop(origin, origin.handler ?? origin.site, 'result');
     }
   }
 
   function noteSilence(origin: ErrorOrigin, silenceReason: SilenceReason | undefined): void {
     // An answer to the caller matters only where a check has dropped a finding for it.
     if (silenceReason && silenceReason.reason !== 'answer') {
-      stopError(origin, origin.site.beside(silenceReason.at), silenceReason.reason);
+      noteErrorStop(origin, origin.site.beside(silenceReason.at), silenceReason.reason);
     }
   }
 
   function noteProducerPassed({ errors }: State, { producer }: Session, site: Site): void {
     for (const error of errors) {
-      if (error.producer === producer) stopAllOrigins(error, site, 'producer-passed');
+      if (error.producer === producer) noteStopOfAllOrigins(error, site, 'producer-passed');
     }
   }
 
   function noteActiveAtExit(session: Session, { kind, state }: Exit): void {
     for (const { site, reason } of nestingOf(session.doubt)) {
-      stopTransaction(session, site, DOUBT_REASONS[reason]);
+      noteTransactionStop(session, site, DOUBT_REASONS[reason]);
     }
     if (!session.begin) return;
 
     const isSuccess = kind === 'return' && state.errors.length === 0;
-    if (session.isEscaped) stopTransaction(session, session.begin, 'held');
-    else if (isSuccess && !session.doubt) stopTransaction(session, session.begin, 'outlives');
+    if (session.isEscaped) noteTransactionStop(session, session.begin, 'held');
+    else if (isSuccess && !session.doubt) noteTransactionStop(session, session.begin, 'outlives');
   }
 
   return {
@@ -136,14 +136,15 @@ export function recordStops(
     calledUnknown(callee, { state, site, code }, isWrapper) {
       unknownCalls.set(site, code?.path ?? []);
       if (isWrapper) {
-        for (const session of state.sessions.filter(isActive)) stopTransaction(session, site, 'runs-once');
+        for (const session of state.sessions.filter(isActive))
+          noteTransactionStop(session, site, 'runs-once');
       }
       if (callee === listenersOf(interpreter)) emits.add(site);
     },
     escaped(state, values, site) {
       for (const session of state.sessions) {
         if (isActive(session) && values.has(session.handle)) {
-          stopTransaction(session, site, unknownCalls.has(site) ? 'passed' : 'handed-over');
+          noteTransactionStop(session, site, unknownCalls.has(site) ? 'passed' : 'handed-over');
         } else if (values.has(session.handle) || values.has(session.producer)) {
           noteProducerPassed(state, session, site);
         }
@@ -153,7 +154,8 @@ export function recordStops(
       // An event is explained by its listener.
       if (kind !== 'passes-on' || emits.has(site)) return;
       for (const error of state.errors) {
-        if (error.bit & taint) stopAllOrigins(error, site, unknownCalls.has(site) ? 'passed' : 'reported');
+        if (error.bit & taint)
+          noteStopOfAllOrigins(error, site, unknownCalls.has(site) ? 'passed' : 'reported');
       }
     },
     operation(event) {
@@ -165,27 +167,27 @@ export function recordStops(
         const relation = relationOf(error, event);
         if (relation !== 'unrelated') noteDoubts(error);
         if (relation === 'other-work' && isPeriodicSend(error, event)) {
-          stopAllOrigins(error, error.loop ?? site, 'heartbeat');
+          noteStopOfAllOrigins(error, error.loop ?? site, 'heartbeat');
         }
-        if (relation === 'undecided') stopAllOrigins(error, site, 'same-records');
+        if (relation === 'undecided') noteStopOfAllOrigins(error, site, 'same-records');
       }
     },
     ended(state, site, reason) {
-      for (const error of state.errors) stopAllOrigins(error, site, reason);
-      for (const session of state.sessions.filter(isActive)) stopTransaction(session, site, reason);
+      for (const error of state.errors) noteStopOfAllOrigins(error, site, reason);
+      for (const session of state.sessions.filter(isActive)) noteTransactionStop(session, site, reason);
     },
     abandoned(_state, error, errors) {
       noteDoubts(error);
       noteDropped(error);
       if (error.table?.operation === 'abort' && errors.length > 1) {
-        for (const origin of error.origins) stopError(origin, origin.site, 'clean-up');
+        for (const origin of error.origins) noteErrorStop(origin, origin.site, 'clean-up');
       }
     },
     exit(exit) {
       const { state, kind, value } = exit;
       const thrown = kind === 'throw' ? errorsIn(interpreter, state, [value], 'all') : 0;
       for (const error of state.errors) {
-        if (exit.isAssumed) stopAllOrigins(error, exit.site, 'assumed-exit');
+        if (exit.isAssumed) noteStopOfAllOrigins(error, exit.site, 'assumed-exit');
         noteDoubts(error);
         if ((thrown & error.bit) === 0) noteDropped(error);
         const origins = error.table ? certainOrigins(error, lastingVariants(error.table)) : [];

@@ -135,7 +135,7 @@ class Transactions {
     return { ...(file !== this.linted.file && { file }), line, column: column + 1 };
   };
 
-  /** A helper in another file begins a transaction of its own for each call in the analysed file. */
+  /** Finds or creates a group. A begin in another file gets one for each call in the analysed file. */
   #group(kind: Group['kind'], client: Group['client'], begin: Site | undefined, inside: Site): Group {
     const anchor = begin ? userSite(begin) : entrySiteOf(inside);
     const node = nodeOf(this.nodes, anchor);
@@ -178,24 +178,24 @@ class Transactions {
   }
 
   /** Attaches an open transaction to each error that leaves it open, or to the transaction itself. */
-  #coverLeftOpen(begin: OperationCall, finding: Finding | undefined): void {
+  #attachLeftOpen(begin: OperationCall, finding: Finding | undefined): void {
     const { calls, applicationErrors, withoutError } = this.#groupOf(begin);
-    const cover = ({ coverage }: Handling, mask: bigint): boolean => {
+    const attach = ({ coverage }: Handling, mask: bigint): boolean => {
       if (mask !== 0n) coverage.push({ finding, kind: 'left-open', mask });
       return mask !== 0n;
     };
-    const covered = [
-      cover(applicationErrors, leftOpenVariants(applicationErrors)),
+    const attached = [
+      attach(applicationErrors, leftOpenVariants(applicationErrors)),
       ...[...calls.values()].map((call) =>
-        cover(call, leftOpenVariants(call) & ~maskOf(call.table, 'application-recoverable')),
+        attach(call, leftOpenVariants(call) & ~maskOf(call.table, 'application-recoverable')),
       ),
     ];
     const needsNoError = [...this.recorder.leftOpen].some((site) => siteKey(site) === siteKey(begin.site));
-    if (needsNoError || !covered.includes(true)) withoutError.push({ finding, kind: 'left-open', mask: 0n });
+    if (needsNoError || !attached.includes(true)) withoutError.push({ finding, kind: 'left-open', mask: 0n });
   }
 
   /** Attaches a report of a check to the call whose error causes it, or else to its transaction. */
-  cover({ kind, origin, call: site, client }: CheckReport, finding: Finding | undefined): void {
+  attach({ kind, origin, call: site, client }: CheckReport, finding: Finding | undefined): void {
     if (origin) {
       const { coverage } = origin.call
         ? this.#handlingOf(origin.call)
@@ -205,7 +205,7 @@ class Transactions {
     }
     for (const call of this.#calls.get(siteKey(site)) ?? []) {
       if (kind === 'left-open') {
-        this.#coverLeftOpen(call, finding);
+        this.#attachLeftOpen(call, finding);
       } else if (kind === 'floating') {
         this.#handlingOf(call).coverage.push({ finding, kind, mask: call.table.all });
       } else {
@@ -214,7 +214,7 @@ class Transactions {
     }
   }
 
-  /** The transactions that have a timeline, and that the analysed file leads to or has a call of. */
+  /** The transactions with a timeline, if the analysed file leads to them or has one of their calls. */
   get all(): RecordedTransaction<Finding>[] {
     return [...this.#groups.values()]
       .map((group) => ({
@@ -222,6 +222,7 @@ class Transactions {
         calls: [...group.calls.values()].filter(({ timelines }) => timelines.length > 0),
       }))
       .filter(
+        // A position has a `file` only if it is outside the analysed file.
         ({ calls, node }) => calls.length > 0 && (node !== undefined || calls.some(({ at }) => !at.file)),
       );
   }
@@ -263,7 +264,7 @@ export function timelinesOf(
     ({ operation, call }) => operation === 'abort' && userSite(call).at.file !== linted.file,
   );
   for (const report of [...run.reports, ...imported]) {
-    transactions.cover(report, reportedFor(report, nodes, analysis));
+    transactions.attach(report, reportedFor(report, nodes, analysis));
   }
   return { transactions: transactions.all, limits: limitsOf(recorded, nodes, ast) };
 }

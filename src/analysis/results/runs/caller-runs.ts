@@ -23,6 +23,7 @@ export function callersOf(
   const files = new Set(importersOf(changed.file, root));
   // The loop also visits the files that it adds, and so finds the indirect importers.
   for (const file of files) for (const other of importersOf(file, root)) files.add(other);
+  // In an import cycle, the module is among its own importers.
   if (files.size > MAX_VERIFIED_IMPORTERS || files.has(changed.file)) return [];
   const runs = [...files].map((file) => {
     const module = loadModule(file, parser);
@@ -38,6 +39,7 @@ export function callersOf(
       .flatMap(({ coverage }) =>
         [...coverage.entries].flatMap(([fn, { calls }]) => [...calls].filter((callee) => callee !== fn)),
       );
+    // A function that another importer calls is judged there. `entryPointsOf` keeps the order of `functions`.
     const functions = [...run.coverage.entries.keys()];
     const entryPoints = entryPointsOf(run, nodes).filter(
       (_, index) => !calledByOthers.some((fn) => fn === functions[index] && fn !== main),

@@ -39,7 +39,7 @@ import { routerTestIn, wiringOf } from './wiring-runs.js';
 export type SettingMistake = KindAndDetail<'invalid-producer'> &
   Pick<CheckReport, 'client' | 'quoted'> & { readonly at: Pick<Location, 'file' | 'start' | 'end'> };
 
-/** What a file has settled by itself, in terms that hold for every caller. */
+/** The summary of a file's own analysis. It holds for every caller. */
 interface Contract {
   readonly hasTransaction: boolean;
   /** Whether it is analysed without the values that its importers pass. */
@@ -77,8 +77,8 @@ const placeKeyOf = (kind: FindingKind, site: Site): string =>
   `${kind} ${userSite(site).at.start} ${userSite(site).at.file}`;
 
 /**
- * A mistake is known by the place of its report. A wrong abort is the same mistake through whichever handler
- * a path comes to it.
+ * The keys that identify a mistake in the runs of all files. One is the place of its report. An abort after a
+ * commit also gets the places of those two calls, because it may be reported at different handlers.
  */
 function mistakeKeysOf({ kind, site, offender, related }: CheckReport): string[] {
   const isAbort = kind === 'abort-after-commit' && offender && related;
@@ -124,7 +124,8 @@ export function contractOf(
   try {
     const cyclesBefore = cycles;
     const run = runInProject(module, readSource(module.file) ?? '', scope);
-    if (cycles === cyclesBefore) known.run = run;
+    const hasMetCycle = cycles !== cyclesBefore;
+    if (!hasMetCycle) known.run = run;
     return (known.contract = contractFrom(run));
   } finally {
     known.isRunning = false;
@@ -132,9 +133,9 @@ export function contractOf(
 }
 
 /**
- * A transaction file is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get
- * its producer from another package, which that analysis does not see, so one that reads like Kafka and not
- * like a database needs no confirmation.
+ * Whether a file has a Kafka transaction. Its text must suggest one, and its own analysis must confirm that.
+ * A file that is installed or cannot be analysed needs no confirmation. Nor does one that reads like Kafka
+ * and not like a database: it may get its producer from another package, which its analysis does not see.
  */
 function hasKafkaTransaction(file: string, scope: ProjectScope): boolean {
   if (!isTransactionFile(file, scope.root)) return false;
@@ -203,8 +204,8 @@ export const reachesKafkaTransaction = perScope((scope) =>
 export function isInherited(report: CheckReport, project: Project, environment: Environment): boolean {
   const site = userSite(report.site);
   const files = site.chain.map(({ at }) => at.file);
-  const after = files.slice(files.lastIndexOf(project.linted.file) + 1);
-  return [...new Set([site.at.file, ...after.reverse()])].some((file) => {
+  const calledFiles = files.slice(files.lastIndexOf(project.linted.file) + 1);
+  return [...new Set([site.at.file, ...calledFiles.reverse()])].some((file) => {
     const module = project.isInstalled(file) ? undefined : project.moduleOf(file);
     const contract = module && module !== project.linted ? contractOf(module, environment) : undefined;
     return mistakeKeysOf(report).some((key) => contract?.mistakes.has(key));
@@ -217,8 +218,8 @@ const haveSameLocations = ({ locations }: IrModule, { locations: others }: IrMod
   locations.every(({ start }, index) => index === 0 || start === others[index]?.start);
 
 /**
- * The run of a linted text. If that is the text on disk, one run serves both its lint and its importers, so
- * it may be of an equal module.
+ * The run of a linted text. If that is the text on disk, one run serves both its lint and its importers. The
+ * run's module may then be another object than `module`, lowered earlier from the same text.
  */
 export function sharedRun(module: IrModule, text: string, environment: Environment): Run {
   const { timelines } = environment;
@@ -281,8 +282,8 @@ const hasOnlyGlobalProducers = ({ operations }: Run): boolean =>
   [...operations.values()].every(({ producer }) => isGlobal(producer));
 
 /**
- * A run that reaches a transaction by itself holds for all callers, which says more than a run with the
- * arguments of one.
+ * Whether to run a module again with the values that its importers pass: if it has reached no transaction, or
+ * has only inferred its client. Otherwise the first run is better, because it holds for all callers.
  */
 const needsWiring = (run: Run): boolean =>
   !hasTransaction(run) ||
@@ -290,6 +291,7 @@ const needsWiring = (run: Run): boolean =>
 
 /** Runs the checks on a module, with what is known of its dependencies. */
 export function runWithContracts(module: IrModule, environment: Environment, extraCheck?: Check): Run {
+  /** Whether an imported file on the way to a begin checks that transaction itself. */
   const hasContract = (begin: Site, project: Project): boolean => {
     const calls = begin.chain.map(({ at }) => at);
     return calls
@@ -299,6 +301,7 @@ export function runWithContracts(module: IrModule, environment: Environment, ext
         // An installed file is never analysed alone, since nothing in it is reported.
         if (project.isInstalled(file)) return true;
         const owner = project.moduleOf(file);
+        // The contract is undefined while an import cycle is being analysed, which counts as having it.
         return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
       });
   };

@@ -10,14 +10,14 @@ import { addLimit } from '../../engine/abandoned-paths.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { Observer } from '../../kafka/events.js';
 
-const operationsOf = ({ table, origins }: ErrorRecord): Location[] =>
+const failedCallsOf = ({ table, origins }: ErrorRecord): Location[] =>
   table ? origins.map(({ site }) => userSite(site).at) : [];
 
 export function cutErrors({ interpreter, fates }: CheckContext): Observer {
   const cuts = new Map<Location, { readonly site: Site; readonly entry: IrFunction }>();
   const followed = new Set<Location>();
-  const follow = (errors: readonly ErrorRecord[]): void => {
-    for (const at of errors.flatMap(operationsOf)) followed.add(at);
+  const noteFollowed = (errors: readonly ErrorRecord[]): void => {
+    for (const at of errors.flatMap(failedCallsOf)) followed.add(at);
   };
   return {
     ended({ errors }, site, reason) {
@@ -26,14 +26,15 @@ export function cutErrors({ interpreter, fates }: CheckContext): Observer {
       if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
       // The path may have told other code of the failure.
       if (error.origins.some((origin) => fates.failureSignalOf(origin))) return;
-      for (const at of operationsOf(error)) cuts.set(at, { site, entry: interpreter.coverage.current });
+      for (const at of failedCallsOf(error)) cuts.set(at, { site, entry: interpreter.coverage.current });
     },
     operation({ state, operation }) {
-      // An abort only cleans up, so it shows what follows an error only if that is an abort's.
-      follow(state.errors.filter(({ table }) => operation !== 'abort' || table?.operation === 'abort'));
+      // An abort after a failed send is only clean-up, and does not show how the error is handled. An abort
+      // after a failed abort does.
+      noteFollowed(state.errors.filter(({ table }) => operation !== 'abort' || table?.operation === 'abort'));
     },
     exit({ state }) {
-      follow(state.errors);
+      noteFollowed(state.errors);
     },
     finish() {
       for (const [at, { site, entry }] of cuts) {

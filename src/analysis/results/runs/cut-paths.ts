@@ -1,7 +1,7 @@
 /*
- * A caller that runs out of steps stops in the middle of its paths, and so may a runaway entry point. A
- * mistake that one path has shown still stands, but nothing follows from what was not seen, such as a
- * recovery or an `await`.
+ * Drops the reports that may be due to paths that were cut off, as when an entry point runs out of steps. A
+ * mistake that one path has shown, such as a resend, still stands. A report that something is missing, such
+ * as a recovery or an `await`, does not: it may be in the part that was not executed.
  */
 import type { CheckReport } from '../../checks/check.js';
 import type { FindingKind } from '../../checks/finding-kind.js';

@@ -24,6 +24,7 @@ import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
  */
 const getsTransaction = (interpreter: Interpreter, { state, args }: Invocation, handle: Value): boolean =>
   args.some((arg) =>
+    // For an instance of a class, only its own fields are searched.
     state.get(arg)?.prototype
       ? contentsOf(state.heap.get(arg)).includes(handle)
       : [...reachable(interpreter.values, state, [arg], 'data')].some(
@@ -69,6 +70,7 @@ function wrappedBy(
     ...given.filter(({ parameters }) => parameters.length === 0),
     ...held.flatMap((value) => functionOf(interpreter, value) ?? []),
   ].find((fn) => interpreter.project.isTransacting(fn));
+  // The call matters only if its caller may see the function's errors.
   if (!wrapped || code.isAwaited) return wrapped;
   if (code.isDiscarded) return undefined;
 

@@ -5,7 +5,7 @@ import type { Position } from '../../engine/interpreter.js';
 import type { Observer } from '../../kafka/events.js';
 
 export function lateFailures({ interpreter }: CheckContext): Observer {
-  // The engine lets unknown code fail only where a handler could see it.
+  // The engine lets unknown code fail only inside a `try`. Elsewhere, the possible failure is noted here.
   const noteUnhandled = ({ sessions }: State, { site, isInTry }: Position): void => {
     if (!isInTry && sessions.some(({ phase }) => phase === 'committed')) {
       interpreter.coverage.failedLate(site);
@@ -21,6 +21,7 @@ export function lateFailures({ interpreter }: CheckContext): Observer {
     exit({ state, kind }) {
       if (kind !== 'throw') return;
       for (const { site, commit } of state.errors.flatMap(({ origins }) => origins)) {
+        // Only an error of the application's own that follows a successful commit has `commit`.
         if (commit) interpreter.coverage.failedLate(site);
       }
     },

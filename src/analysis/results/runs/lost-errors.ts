@@ -39,6 +39,7 @@ export function recordLostErrors({ interpreter }: CheckContext, escapes: Map<Sit
     },
     calledUnknown(callee, { state, site: { caller } }) {
       const possibleEscape = caller && possibleEscapes.get(caller);
+      // The callback has been called with an error, and has turned out to be unknown code.
       if (caller && possibleEscape?.callback === callee && state.errors.length > 0) {
         escapes.set(caller, possibleEscape.escape);
       }

@@ -74,7 +74,7 @@ export class SurfacedErrors {
     return this.context.fates.effectsOf(origin).some(({ site }) => this.#exitCodes.has(site));
   }
 
-  /** The path returns a status, or calls something that its caller has passed, such as a response. */
+  /** Whether the path returns a status, or calls something that its caller has passed, such as a response. */
   #leadsToAnswer(origin: ErrorOrigin): boolean {
     return this.context.fates
       .effectsOf(origin)
