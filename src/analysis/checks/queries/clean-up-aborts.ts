@@ -44,7 +44,7 @@ function isReplacedByAbortError({ state, site }: Exit, error: ErrorRecord): bool
  * Whether an effect reports a failure. A falsy constant does not: `producer = undefined` is a part of the
  * recovery, and `return false` claims that nothing was written, although the commit may have succeeded.
  */
-const isStatus = ({ kind, value }: Reaction): boolean =>
+const reportsFailure = ({ kind, value }: Reaction): boolean =>
   kind === 'call' || value?.kind !== 'constant' || Boolean(value.value);
 
 /** Whether a path gets past its abort and reports the failure, as `process.exitCode = 1` does. */
@@ -52,9 +52,10 @@ function reportsStatus(fates: Fates, exit: Exit, error: ErrorRecord): boolean {
   if (exit.kind !== 'return' || isReplacedByAbortError(exit, error)) return false;
   return error.origins.every((origin) => {
     const reactions = fates.effectsOf(origin);
+    // A `result` is what the entry point returns. Without one, the status went to a caller inside this run.
     const isReturnedToKnownCaller =
       has(error, Status.Returned) && reactions.every(({ kind }) => kind !== 'result');
-    return isReturnedToKnownCaller || reactions.some(isStatus);
+    return isReturnedToKnownCaller || reactions.some(reportsFailure);
   });
 }
 
@@ -77,14 +78,15 @@ export class CleanUpAborts {
       const isHandled =
         needsNoRecovery ||
         (has(error, Status.ClosedOrReplaced) && (reachesOtherCode || reportsStatus(fates, exit, error)));
-      // The flag that starts a later recovery is no status for the caller.
+      // If the next call replaces the producer, the error itself must reach other code. `reportsStatus` would
+      // mistake the flag that triggers the replacement, such as `isBroken = true`, for such a report.
       const isHandledLater = (): boolean =>
         reachesOtherCode && error.origins.every((origin) => fates.isReplacedLater(error, origin));
       appendTo(this.#verdicts, error.abort, () => isHandled || isHandledLater());
     }
   }
 
-  /** Call it once all entry points have run, because the next call may be the one that recovers. */
+  /** Whether an abort only cleans up. Ask once all entry points have run, since the next call may recover. */
   has(abort: Site): boolean {
     return this.#verdicts.get(abort)?.every((isHandled) => isHandled()) ?? false;
   }

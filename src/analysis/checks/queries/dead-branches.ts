@@ -88,15 +88,16 @@ export function deadBranches(branches: DeadBranch[]): Observer {
     for (const origin of assumed) {
       const site = assumedBranchOf(origin);
       const table = origin.call?.table;
-      const others = real.get(origin.site) ?? 0n;
+      const realVariants = real.get(origin.site) ?? 0n;
       // Skip a test that makes no difference to which errors reach the action, such as one that only chooses
       // a log message.
-      if (!site || !table || (origin.mask & ~others) === 0n) continue;
+      if (!site || !table || (origin.mask & ~realVariants) === 0n) continue;
+      // This branch also makes a first abort, which is needed. See `aborting`.
       if (table.operation === 'abort' && action === 'repeats' && aborting.has(site)) continue;
       // If the unknown error is recovered from too, the program does not depend on this branch for its
       // recovery.
-      if (action === 'recovers' && others & unknownVariants(table)) continue;
-      branches.push({ site, action, origin, hasValidUse: (others & repeatableVariants(table)) !== 0n });
+      if (action === 'recovers' && realVariants & unknownVariants(table)) continue;
+      branches.push({ site, action, origin, hasValidUse: (realVariants & repeatableVariants(table)) !== 0n });
     }
   };
   return {

@@ -30,12 +30,13 @@ export class DeadLetters {
     if (method.operation !== 'send' && method.role !== 'outside-send') {
       return;
     }
-    const open = method.membership === 'join' ? state.sessionOf(producer)?.begin : undefined;
+    const openBegin = method.membership === 'join' ? state.sessionOf(producer)?.begin : undefined;
     for (const { loop, abort, origins } of state.errors) {
+      // A send in the loop's next iteration is ordinary work, not a dead letter.
       if (loop) continue;
       for (const origin of origins) {
-        if (open && open === origin.begin && !abort) {
-          this.#inFailedTransaction.set(open, origin);
+        if (openBegin && openBegin === origin.begin && !abort) {
+          this.#inFailedTransaction.set(openBegin, origin);
         } else {
           this.#sends.set(origin.handler, site);
         }

@@ -38,7 +38,9 @@ export class FurtherSends {
     // The failed send itself runs only after a failure, so there is no success to compare with.
     if (!this.#onSuccessPath.has(site)) return true;
 
+    // The failed send runs again. That is normal if it also runs twice when nothing fails.
     if (send === site) return this.#repeatedCalls.has(site.at) && iteratesOnSuccess;
+    // Another send is normal if a success reaches it, or if it is that repeated call with another caller.
     return this.#onSuccessPath.has(send) || (send.at === site.at && this.#repeatedCalls.has(site.at));
   }
 }

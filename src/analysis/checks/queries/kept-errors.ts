@@ -25,7 +25,7 @@ const isKeptByHandler = (error: ErrorRecord): boolean =>
 
 export class KeptErrors {
   readonly #kept = new Map<ErrorRecord, Kept>();
-  /** The errors that count only if a second call finds their producer, as it may find a closed one. */
+  /** The errors that count only if a second call gets their producer: it is closed, or may be made anew. */
   readonly #unconfirmed = new Set<ErrorRecord>();
   readonly #pools: Pools;
   /** The collection to which each error's producer was added. */
@@ -39,7 +39,7 @@ export class KeptErrors {
   }
 
   #noteReuse(error: ErrorRecord): void {
-    // Closing and throwing may stop even a caller that is known to call again.
+    // A reuse normally shows that a throw does not stop the caller. After a close, the throw still may.
     const isThrown = has(error, Status.ClosedOrReplaced) && this.#kept.get(error)?.isThrown === true;
     this.#kept.set(error, { error, isReused: true, isThrown });
     this.#unconfirmed.delete(error);
@@ -62,6 +62,7 @@ export class KeptErrors {
       const error = soleError(exit.state);
       if (!error || has(error, Status.Replaced) || this.#kept.has(error)) return;
       const { lifetimes } = this.fates;
+      // A function that is given an open transaction leaves the producer to its caller.
       if (exit.entry.isInTransaction || !lifetimes.mayRunAgain(exit, error)) return;
 
       if (has(error, Status.ClosedOrReplaced) || !lifetimes.isFoundAgain(exit, error))
@@ -93,9 +94,13 @@ export class KeptErrors {
     );
     // If the producer stays cached after one error of an operation, and the next call replaces it after
     // another, then that other error has set a flag.
-    const caching = new Set(cached.flatMap(({ origins }) => origins.map(({ site }) => site)));
+    const operationsWithCachedError = new Set(
+      cached.flatMap(({ origins }) => origins.map(({ site }) => site)),
+    );
     const isFlagged = (error: ErrorRecord): boolean =>
-      error.origins.some((origin) => caching.has(origin.site) && fates.isReplacedLater(error, origin));
+      error.origins.some(
+        (origin) => operationsWithCachedError.has(origin.site) && fates.isReplacedLater(error, origin),
+      );
     return [...this.#kept.values()].filter(
       ({ error }) => !this.#unconfirmed.has(error) || cached.includes(error) || isFlagged(error),
     );

@@ -46,10 +46,11 @@ export class ListedFatalErrors {
     if (!call) return false;
     const unknown = mask & unknownVariants(call.table);
     const fatal = without(variantsOfMistake(call.table, SKIPPED_RECOVERY), shapelessVariants(call.table));
-    const origins = this.#escalated.get(handler)?.filter((other) => other.site === site) ?? [];
-    const escalated = variantsOfAll(origins);
-    // `if (error instanceof KafkaJSError) throw error` leaves only the application's own errors.
-    const coversClient = isSubset(fatal, variantsOfAll(origins.filter(({ doubt }) => !doubt)));
+    const escalations = this.#escalated.get(handler)?.filter((other) => other.site === site) ?? [];
+    const escalated = variantsOfAll(escalations);
+    // A handler that escalates every error of the client, as `if (error instanceof KafkaJSError) throw error`
+    // does, omits none.
+    const coversClient = isSubset(fatal, variantsOfAll(escalations.filter(({ doubt }) => !doubt)));
     return overlap(escalated, fatal) && !isSubset(unknown, escalated) && !coversClient;
   }
 }

@@ -43,7 +43,7 @@ export const MAY_HOLD_LOCK = newMark();
 /**
  * The terms that cannot be a promise, such as the result of `JSON.parse()` that an async function returns.
  */
-const NO_PROMISES: ReadonlySet<TermOperator> = new Set([
+const NON_PROMISE_OPERATORS: ReadonlySet<TermOperator> = new Set([
   'resource',
   'await',
   'built-in',
@@ -56,10 +56,12 @@ const NO_PROMISES: ReadonlySet<TermOperator> = new Set([
 /** Whether awaiting a value may wait for a lock. */
 function isUnknownWait(state: State, value: Value): boolean {
   if (isRequestBody(value)) return false;
-  // An unknown value from the project's own code.
+  // An unknown promise may be a lock. A library's is left to `libraryLockOf`, which looks for the release.
   if (value.kind === 'term') {
     return (
-      libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && !NO_PROMISES.has(value.op)
+      libraryNameOf(value) === undefined &&
+      shapeOf(value)?.is !== 'promise' &&
+      !NON_PROMISE_OPERATORS.has(value.op)
     );
   }
   // A promise that other code settles. After a caught exception, it is taken to be the delay before a retry.
@@ -147,7 +149,7 @@ export class Locks {
   }
 
   /** Whether a value comes from the `trx` of `db.transaction(async (trx) => …)`. */
-  #isStatement(value: Value): boolean {
+  #isDatabaseStatement(value: Value): boolean {
     return ownersOf(value).some(
       (owner) =>
         owner.kind === 'term' &&
@@ -163,7 +165,7 @@ export class Locks {
     const sql = constantTextOf(call.args[0]);
     // A statement that updates a row, or selects it for an update.
     if ([...path, sql ?? ''].some(looksLikeWriting)) return true;
-    // Any awaited call but a read or an insert, such as `increment()`, or a helper.
+    // An awaited helper of the project, or any other awaited call that is neither a read nor an insert.
     if (call.code?.isAwaited && (callee.kind === 'closure' || !looksLikeReadOrInsert(path, sql))) return true;
     return this.#helpers.namesLock(call);
   }
@@ -194,7 +196,7 @@ export class Locks {
     },
     awaited: (state, value, { site }) => {
       const mayWait =
-        isUnknownWait(state, value) && !this.#isStatement(value) && !isAfterOwnBegin(state, site);
+        isUnknownWait(state, value) && !this.#isDatabaseStatement(value) && !isAfterOwnBegin(state, site);
       // `defer` sets aside the wait for a skipped function of the project, to judge it by its body later.
       if (this.#reassignedValues.has(value) || (mayWait && !this.#helpers.defer(value, site))) {
         this.#noteLock(state, site);

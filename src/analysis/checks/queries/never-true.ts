@@ -67,6 +67,7 @@ export const isSamePlace = (a: Site | undefined, b: Site | undefined): boolean =
  */
 function isMeantForKafka(interpreter: Interpreter, test: Term, seesOtherErrors: boolean): boolean {
   const question = questionOf(test);
+  // The test is for a class of the project, or for a name of KIP-1050, which wrappers port to every client.
   if (test.args.some(({ kind }) => kind === 'closure') || isCanonicalName(String(question?.expected))) {
     return false;
   }
@@ -114,6 +115,7 @@ export function errorBranches(
       record.followsSend ||= error.table.operation === 'send';
       for (const { handler } of error.origins) record.handlers.add(handler);
       for (const test of alternativesOf(condition)) {
+        // A flag such as `error.retriable` has the site of its read. A comparison was recorded above.
         const at = fieldNameOf(test) === undefined ? computedAt.get(test) : test.site?.at;
         record.tests.add(at ?? site.at);
       }
@@ -130,6 +132,7 @@ export function errorBranches(
           (handler) => handler && interpreter.applicationErrorHandlers.has(handler),
         );
         const isMeantForOtherContext = !followsSend && [...places].some((at) => liveTests.has(at));
+        // Several sites can have one key. The branch is never true only if that holds for each of them.
         const isNeverTrue =
           !canBeTrue &&
           !isMeantForOtherContext &&
@@ -141,16 +144,19 @@ export function errorBranches(
   };
 }
 
+/** The variants that are also in `wanted`, or all of them if none is. */
+const narrowedIfPossible = (variants: bigint, wanted: bigint): bigint => variants & wanted || variants;
+
 /** Of the `named` variants, those that one test may be meant for. */
 function variantsMeantBy(test: Term, table: VariantTable, named: bigint): bigint {
   const category = categoryAskedFor(test, table.operation);
   if (!category) return named;
   // Once the test is corrected, it is right to wait for a full queue.
   if (category === 'before-send') return 0n;
-  if (!isRetriable(category)) return named & maskOf(table, category) || named;
+  if (!isRetriable(category)) return narrowedIfPossible(named, maskOf(table, category));
   // It is also right to resume an abort that has timed out.
   if (table.operation === 'abort' && profileOf(table.client).behaviour.resumesAbort) return 0n;
-  return named & maskOf(table, ...RETRIABLE_CATEGORIES) || named;
+  return narrowedIfPossible(named, maskOf(table, ...RETRIABLE_CATEGORIES));
 }
 
 /**

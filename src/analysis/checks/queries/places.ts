@@ -65,15 +65,16 @@ export function outsideHelper(interpreter: Interpreter, step: Site, site: Site):
   const innerCalls = site.chain
     .slice(outerCalls.length)
     .filter(({ at }) => !isModelCode(at) && outerCalls.every((earlier) => earlier.at !== at));
-  // The function around such a call contains a later part of the path, which is the callback, but not `step`.
+  // Find the call whose enclosing function defines the callback: that function contains a later call of the
+  // path, but not `step`.
   const caller = outerCalls.findLast(({ at }) => {
     const around = functionAround(interpreter, at);
     return around && !contains(around, step.at) && innerCalls.some((inner) => contains(around, inner.at));
   });
   if (!caller) return step;
 
-  // Keep `step` if the caller is itself library-like code: its file was entered after the file of `step`, or
-  // is imported by it.
+  // Keep `step` if the caller is the more general code of the two: its file comes later in the call chain
+  // than the file of `step`, or the file of `step` imports it.
   const depthOf = ({ at: { file } }: Site): number => step.chain.findIndex(({ at }) => at.file === file);
   if (depthOf(caller) > depthOf(step) || isImporterOfCaller(interpreter, step, caller)) return step;
   return caller;

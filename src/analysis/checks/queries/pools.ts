@@ -24,6 +24,7 @@ export class Pools {
       return [];
     }
     const held = reachable(this.interpreter.values, state, [value], 'data');
+    // A collection inside a library model, such as that of a pool, is never a list of broken producers.
     const isOrdinary = state.errors.length === 0 || isModelCode(site.at);
     if (isOrdinary && [...held].some((part) => shapeOf(part)?.is === 'client')) {
       this.#pools.add(target);

@@ -18,6 +18,7 @@ export class PossibleResends {
   readonly #resent = new Set<Site>();
 
   noteStored({ errors }: State, value: Value, at: Site): void {
+    // A constant, or a value that is derived from the error, is not the records.
     if (value.kind === 'constant' || value.taint !== 0) return;
     for (const { origins } of errors) {
       for (const { site, handler } of origins) if (handler && isWithin(at, handler)) this.#stored.add(site);

@@ -22,7 +22,7 @@ import { KeptErrors, type Kept } from './kept-errors.js';
 import { oncePer } from '../../../support/memoize.js';
 import type { Observer } from '../../kafka/events.js';
 
-/** All undecided tests except those of the error itself. They do not change which errors take a path. */
+/** The doubts that do not change which errors take a path: all but an undecided test of the error itself. */
 const TESTS_OF_STATE = ~DoubtReason.ErrorTest;
 
 /** The unknown errors of an operation on a path that keeps their producer. */
@@ -76,14 +76,14 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
   // counted separately, so that they can be compared with those that close it.
   const keptOpen = new Map<Site, bigint>();
   const keptClosed = new Map<Site, bigint>();
-  const keptLike = (error: ErrorRecord): Map<Site, bigint> =>
+  const keptVariantsFor = (error: ErrorRecord): Map<Site, bigint> =>
     has(error, Status.ClosedOrReplaced) ? keptClosed : keptOpen;
   for (const { error } of kept) {
     for (const origin of error.origins) {
       recoveries.addEvents(origin);
     }
     for (const { site, mask } of certainOrigins(error, ALL_VARIANTS, TESTS_OF_STATE)) {
-      keptLike(error).set(site, mask | (keptLike(error).get(site) ?? 0n));
+      keptVariantsFor(error).set(site, mask | (keptVariantsFor(error).get(site) ?? 0n));
     }
   }
 
@@ -98,7 +98,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
         ...path,
         origin,
         table,
-        keptVariants: keptLike(error).get(origin.site) ?? 0n,
+        keptVariants: keptVariantsFor(error).get(origin.site) ?? 0n,
         recovered: recoveries.openTo(error, origin),
       }))
       .filter(keepsAfterClientError);
@@ -131,7 +131,8 @@ function isUsedAfterClose(
   // A function that also throws after it has replaced its producer expects to be called again after a throw.
   const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
   if (isThrown) return throwsAfterReplacing && (fate === 'closed' || fate === 'kept');
-  // A caller cannot know that it should give up if both paths return the same result.
+  // Without a seen reuse, the caller is assumed to call again if it cannot tell the close from a recovery:
+  // neither path throws, and both have the same results and effects.
   const isCalledAgain = isReused || (!throwsAfterReplacing && recoveries.looksAlike(origin, recovering));
   return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, origin) !== 0n;
 }
@@ -140,7 +141,7 @@ class Suspects {
   readonly recoveries: Recoveries;
   readonly bypasses: BypassedHandlers;
   readonly storedTests = new StoredTests();
-  /** It must get each event once, so only one of the checks passes them on. */
+  /** Several checks share this object. Only one may install the observer, or it would get events twice. */
   readonly observer: Observer;
   /** For each operation, the handlers that branch while they hold its unknown error. */
   readonly #branching = new Map<Site, Set<Site | undefined>>();

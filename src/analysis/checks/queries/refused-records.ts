@@ -19,6 +19,7 @@ function sendsNextRecord({ payload, invocation }: OperationEvent, error: ErrorRe
 /** Whether a send may have the record that was refused with an error. */
 function mayResend(send: OperationEvent, error: ErrorRecord, origin: ErrorOrigin): boolean {
   const likeness = compareInTransaction(send, error, origin);
+  // A send that runs only after a failure is taken for the retry.
   if (!send.isOnSuccessPath || likeness === 'same') return true;
   return likeness === 'unknown' && !sendsNextRecord(send, error);
 }
@@ -56,7 +57,7 @@ export class RefusedRecords {
     const isTracked = [...this.#bookkeeping].some((site) => isBefore(send, site) && isBefore(site, commit));
     // A loop that stops at the record may leave the rest for later, and so may a caller that gets a status.
     const hasStopped = (this.#inLoops.has(send) || has(error, Status.Returned)) && !error.loop;
-    // As in `rows.filter((row) => !offer(row))`.
+    // A callback of an array method returns a status, as in `rows.filter((row) => !offer(row))`.
     const isFiltered = has(error, Status.Returned) && !!error.loop && isModelCode(error.loop.at);
     return !(isTracked || hasStopped || isFiltered || this.#resent.has(send) || has(error, Status.Surfaced));
   }

@@ -35,6 +35,7 @@ export class ResolvedOffsets {
 
   noteResolve(call: ClientCall): void {
     const { state, site } = call.invocation;
+    // After the end of a transaction, the call is not early.
     if (state.sessions.some(hasEnded)) {
       return;
     }

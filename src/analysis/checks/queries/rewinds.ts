@@ -56,7 +56,10 @@ export class Rewinds {
   /** For each failed operation, a call on its paths that may rewind. */
   readonly #calls = new Map<Site, Site>();
 
-  /** Records a call that may rewind. It counts for the other paths too if it is a seek, or in the handler. */
+  /**
+   * Records a call that may rewind. A seek, or a call in the error's handler, also counts for the other paths
+   * of the same variants.
+   */
   note(state: State, at: Site, isSeek: boolean): void {
     mark(state, caughtErrors(state), REWOUND);
     for (const { site, mask, handler } of state.errors.flatMap(({ origins }) => origins)) {

@@ -16,11 +16,13 @@ export class StoredTests {
   readonly #byBranch = new Map<Site, TestSite>();
 
   readonly tested = ({ errors }: State, test: Term, site: Site, isBranch: boolean): void => {
+    // A test is reported twice: where it is computed, and where it decides a branch.
     const handler = errors[0]?.origins[0]?.handler;
     const testSite = this.#byTest.get(test);
     if (!isBranch) {
       this.#byTest.set(test, { site, handler });
     } else if (testSite && testSite.handler !== handler && testSite.handler?.caller === handler?.caller) {
+      // The branch is in another handler of the same function call.
       this.#byBranch.set(site, testSite);
     }
   };

@@ -35,11 +35,13 @@ export function hasSecondAbort(
   if (calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? '')))
     return true;
 
+  // A function between the handler and the test mentions an abort.
   const helpers = test.chain
     .slice(handler.chain.length)
     .map(({ at }) => project.moduleOf(at.file)?.functions.findLast((fn) => contains(fn.at, at)));
   if (helpers.some((fn) => ABORTS.some((name) => fn?.names.has(name)))) return true;
 
+  // A loop around the handler repeats the abort, but not the begin.
   const leadsTo = (site: Site | undefined, place: Location): boolean =>
     site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
   const loops = code.filter((instruction) => instruction.op === 'repeat');
@@ -47,15 +49,15 @@ export function hasSecondAbort(
 }
 
 /**
- * The call that installs a handler which a general function has made, as in `.catch(ignoring(name))`. The
- * mistake is in that call, since the function may serve other errors too.
+ * If the handler is the result of a factory, as in `.catch(ignoring(name))`, the call that installs it. The
+ * mistake is in that call, since the factory may serve other errors too.
  */
 export function useOfCurriedHandler(interpreter: Interpreter, { handler }: ErrorOrigin): Site | undefined {
   const functions = handler && interpreter.project.moduleOf(handler.at.file)?.functions;
   if (!handler?.caller || !functions?.some(({ at }) => at === handler.at)) return undefined;
   const use = userSite(handler.caller);
-  const maker = functionAround(interpreter, handler.at);
-  return maker && !use.chain.some(({ at }) => contains(maker, at)) ? use : undefined;
+  const factory = functionAround(interpreter, handler.at);
+  return factory && !use.chain.some(({ at }) => contains(factory, at)) ? use : undefined;
 }
 
 /** Whether a branch throws, and at most logs or creates an error before. */

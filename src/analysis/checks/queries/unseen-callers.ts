@@ -23,7 +23,11 @@ export const namedFunctionAround = ({ project }: Interpreter, { at }: Site): IrF
 export const callsParameter = (fn: IrFunction): boolean =>
   instructionsOf([fn], 'call').some(({ path }) => path.length === 1 && fn.parameterNames.includes(path[0]));
 
-/** @param seen - Sites in the function. Their call chains have the callers that are known. */
+/**
+ * Whether a function may have a caller that is not in the call chain of any of the `seen` sites.
+ *
+ * @param seen - Sites in the function.
+ */
 export function hasUnseenCallers({ project }: Interpreter, fn: IrFunction, seen: Iterable<Site>): boolean {
   const { linted } = project;
   const { name = '', at, isPrivate } = fn;

@@ -13,11 +13,12 @@ import { unrelatedCallTest } from '../../selection/unrelated-imports.js';
 
 const injectableBy = perScope((scope) => onceByKey((file: string) => new Set(injectableNames(scope)(file))));
 
+/** The roles of the calls of imports, of injected names, and of services that get a publisher here. */
 export function callRolesIn(module: IrModule, importers: readonly string[], scope: ProjectScope): CallRoles {
   const { file, functions, main } = module;
   const { used, called } = injectedNamesIn(module);
   // A function that an importer passes may have any name here.
-  const getsFunction = importers.some((importer) =>
+  const isPassedFunction = importers.some((importer) =>
     [...reachOf(importer, scope).passed].some(
       (passed) =>
         typeof passed !== 'string' && exportersOfImport(passed, importer, scope.root).includes(file),
@@ -26,8 +27,8 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
 
   const parameters = new Set(functions.flatMap(({ parameterNames }) => parameterNames));
   const injectable = importers.map(injectableBy(scope));
-  // A function may be passed on without being called, as in `retry(publish)`. Any other value is data then.
-  const isFunction = (name: string): boolean =>
+  // A name that is used but not called counts only if it is a function, like `publish` in `retry(publish)`.
+  const isPublishingFunction = (name: string): boolean =>
     !isCommonName(name, file, scope.root) &&
     importers.some(
       (importer) =>
@@ -35,9 +36,9 @@ export function callRolesIn(module: IrModule, importers: readonly string[], scop
         reachOf(importer, scope).passed.has(name),
     );
   const isInjected = (name: string): boolean => {
-    if (getsFunction && parameters.has(name)) return true;
+    if (isPassedFunction && parameters.has(name)) return true;
     if (!injectable.some((names) => names.has(name))) return false;
-    return called.has(name) || (used.has(name) && isFunction(name));
+    return called.has(name) || (used.has(name) && isPublishingFunction(name));
   };
   // The file may itself give a publisher to a service, and call that.
   const isOfRecipient = (name: string): boolean =>

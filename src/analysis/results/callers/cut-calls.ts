@@ -27,8 +27,8 @@ function publisherOf({ project }: Run, { at: { file }, chain }: Site): IrFunctio
 }
 
 /**
- * What the operations that a run has reached leave to check. A hazard assumes the worst of each call that it
- * cannot resolve, while their call chains may show a layer that recovers.
+ * What is left to check, judging by the operations that a run has reached. This is more exact than a hazard,
+ * which assumes the worst of an unresolved call: the call chains may show a function that recovers.
  */
 function concernAt(sites: readonly Site[], layer: Layer): Concern | undefined {
   const left = combined(sites.map((site) => layer.obligationsAlong(site)));
@@ -46,6 +46,7 @@ function cutCallAt(
 ): UncheckedCall | undefined {
   const { call } = use;
   const sites = transactionSitesIn(run);
+  // The operation to which the call leads. The entry point may be a callback that is written in the call.
   const site = contains(call.at, entry)
     ? reached
     : sites.find(({ chain }) => chain.some(({ at }) => at === call.at));
@@ -84,6 +85,7 @@ export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCal
     const isCut = ({ kind, use: { call, fn } }: Hazard): boolean => {
       // The call has registered the entry point, as in `setInterval(() => flush())`.
       if (contains(call.at, entry)) return true;
+      // If `fn` has also run to its end as an entry point of its own, only a recovery is left unchecked.
       return executed?.has(fn) === true && (kind === 'recovery' || !isFinished(fn));
     };
     return demand.hazards

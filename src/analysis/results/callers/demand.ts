@@ -43,8 +43,10 @@ function managesPublisher(layer: Layer): boolean {
     const file = layer.exportersOf(first).find((exporter) => publishers.has(exporter));
     const publisher = file === undefined ? undefined : publishers.moduleOf(file);
     if (!publisher || call.isThrown) return false;
+    // A call that publishes can configure the producer only if the publisher takes settings from its callers.
     if (uses.some((use) => use.call === call)) return publishers.contracts.hasUnknownSettings(publisher);
     const name = member ? call.path.at(-1) : module.imports.get(first)?.name;
+    // A default or namespace import has no name to judge by.
     return (
       call.form === 'new' ||
       name === undefined ||
@@ -91,6 +93,7 @@ const demandsOf = oncePer((publishers: Publishers) =>
     const sources = [...exporters, ...importers].filter((other) => reachesTransactionFile(other, scope.root));
     const layer = new Layer(module, uses, sources, publishers);
     const hazards = hazardsOf(layer);
+    // In these cases any function may matter, so all are executed.
     if (
       hazards.some(({ kind }) => kind === 'recovery') ||
       namesClient(imports, file, scope.root) ||

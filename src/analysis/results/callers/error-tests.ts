@@ -10,7 +10,7 @@ const KIND = 2;
 const EQUALITY = /^[!=]==?$/;
 const MEMBERSHIP_METHODS = /^(?:includes|has)$/;
 
-/** No rule judges a test of these. */
+/** The fields of an error whose tests no rule checks. */
 const DESCRIPTIVE_FIELDS: ReadonlySet<string | undefined> = new Set([
   'message',
   'stack',
@@ -28,17 +28,17 @@ function passArguments(flow: Flow, call: Call): void {
   for (const [index, { value }] of call.args.entries()) flow.passTo(call.callee, flow.of(value), index);
 }
 
-/** @param given - The facts of the instruction's operands. */
-function factsOfResult(code: Code, given: number): number {
+/** @param operandFacts - The facts of the instruction's operands. */
+function factsOfResult(code: Code, operandFacts: number): number {
   switch (code.op) {
     case 'catch':
       return code.isFinally ? 0 : ERROR;
     case 'load':
-      return given && !DESCRIPTIVE_FIELDS.has(keyName(code.key)) ? KIND : 0;
+      return operandFacts && !DESCRIPTIVE_FIELDS.has(keyName(code.key)) ? KIND : 0;
     case 'call':
-      return given && !code.isAwaited ? KIND : 0;
+      return operandFacts && !code.isAwaited ? KIND : 0;
     case 'prim':
-      return code.operator === 'nullish' ? 0 : given;
+      return code.operator === 'nullish' ? 0 : operandFacts;
     default:
       return 0;
   }
@@ -49,10 +49,10 @@ export function functionsTestingErrors(
   module: IrModule,
   mayClassify: (name: string) => boolean,
 ): Set<IrFunction> {
-  function testsError(code: Code, given: number): boolean {
-    const hasKind = (given & KIND) !== 0;
+  function testsError(code: Code, operandFacts: number): boolean {
+    const hasKind = (operandFacts & KIND) !== 0;
     if (code.op === 'call') {
-      if (given && mayClassify(code.path[0] ?? '')) return true;
+      if (operandFacts && mayClassify(code.path[0] ?? '')) return true;
       return hasKind && MEMBERSHIP_METHODS.test(methodOf(code) ?? '');
     }
     // A comparison need not decide a branch: `return { isTooLarge: error.code === 10 }`.
@@ -63,10 +63,10 @@ export function functionsTestingErrors(
   const found = new Set<IrFunction>();
   const flow = new Flow(module);
   flow.solve((code, fn) => {
-    const given = flow.ofOperands(code);
-    if (testsError(code, given)) found.add(fn);
+    const operandFacts = flow.ofOperands(code);
+    if (testsError(code, operandFacts)) found.add(fn);
     if (code.op === 'call') passArguments(flow, code);
-    return factsOfResult(code, given);
+    return factsOfResult(code, operandFacts);
   });
   return found;
 }

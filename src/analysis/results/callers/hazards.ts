@@ -14,7 +14,7 @@ import { functionsTestingErrors } from './error-tests.js';
 import type { Layer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.js';
-import { callsAfter, isLocalCall, isLogging, mayEndErrors, type CallUse } from './uses.js';
+import { callsAfter, isLocalCall, isLogging, maySwallowErrors, type CallUse } from './uses.js';
 
 export interface Hazard {
   readonly kind: Concern;
@@ -46,26 +46,28 @@ export function hazardsOf(layer: Layer): Hazard[] {
     layer.exportersOf(name).map((file) => readSource(file) ?? '');
   const mayClassify = (name: string): boolean => sourcesOf(name).some((text) => NAMES_KAFKA_ERROR.test(text));
   /** The functions that may test which error they have caught, and their callers. */
-  const testing = lazy(
+  const functionsThatTestErrors = lazy(
     () => relevanceOf(module, [], [...functionsTestingErrors(module, mayClassify)]).functions,
   );
 
-  // A decorator of the project wraps its method by assigning the descriptor's `value`.
+  // A decorator of the project may wrap its method if its file uses `descriptor.value`, `apply` or `call`.
+  // One from a package may, unless that package is known not to.
   const mayWrap = ({ specifier, name }: Decorator): boolean =>
     sourcesOf(name).length > 0
       ? sourcesOf(name).some((text) => /\.value\b|\.(?:apply|call)\(/.test(text))
       : !isNonBlockingMiddleware(`${specifier}:`);
+  // A class decorator such as `@Controller()` may let a framework call the methods. `@Injectable()` does not.
   const hasRegisteredClass = module.functions.some(
     ({ kind, decorators }) => kind === 'constructor' && decorators.some(({ name }) => name !== 'Injectable'),
   );
 
   function mayBeRetried(use: CallUse): boolean {
-    const mayRecord = layer.calleesOf(use).some(({ fn }) => mayEndErrors(fn));
-    return mayBeRepeated(use, uses, mayRecord);
+    const mayRecordFailure = layer.calleesOf(use).some(({ fn }) => maySwallowErrors(fn));
+    return mayBeRepeated(use, uses, mayRecordFailure);
   }
 
   /** Whether a call is waited for, in a function that no decorator may register with a framework. */
-  function runsInTurn({ call, fn, passes }: CallUse): boolean {
+  function isSequential({ call, fn, passes }: CallUse): boolean {
     if (passes || fn.decorators.length > 0 || hasRegisteredClass) return false;
     return call.isAwaited || isReturnedAtOnce(call, fn);
   }
@@ -73,7 +75,7 @@ export function hazardsOf(layer: Layer): Hazard[] {
   /** Whether a call's error may be caught, by a `catch` or a callback, in a function that tests errors. */
   function mayTestError({ call, block, fn, runs }: CallUse): boolean {
     const mayCatch = block.handler !== undefined || (runs && !call.isAwaited);
-    return mayCatch && testing().has(fn);
+    return mayCatch && functionsThatTestErrors().has(fn);
   }
 
   function kindOf(use: CallUse, obligations: number): Concern | undefined {
@@ -84,7 +86,7 @@ export function hazardsOf(layer: Layer): Hazard[] {
     if (mayFail && mayBeRetried(use)) return 'repeat';
     if (passesToUnknownCode(use) && !isHarmlessWrapper(use, layer)) return 'wrapper';
     if (mayFail && fn.decorators.some(mayWrap)) return 'wrapper';
-    if (obligations & Obligation.Serialise && !runsInTurn(use)) return 'overlap';
+    if (obligations & Obligation.Serialise && !isSequential(use)) return 'overlap';
     if (obligations & Obligation.HandleErrors && mayTestError(use)) return 'error-test';
     // A script may publish before it has connected.
     return runs && fn.depth === 0 && layer.importsPublisher ? 'start-up' : undefined;

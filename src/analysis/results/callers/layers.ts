@@ -59,6 +59,7 @@ export class Layer {
     return imported ? exportersOfImport(imported, this.module.file, this.publishers.scope.root) : [];
   }
 
+  /** The functions of this name in the `start` files, or else in their nearest imports that have one. */
   #nearestFunctions(name: string, start: readonly string[]): Callee[] {
     const { functionsOf, importsOf } = this.publishers;
     const seen = new Set([this.module.file]);
@@ -101,7 +102,7 @@ export class Layer {
   /**
    * What a call leaves to the function that makes it.
    *
-   * @param caller - The module whose hazards are being computed.
+   * @param caller - The layer whose hazards are being computed. It caches the results.
    */
   obligationsOf(use: CallUse, caller: Layer = this): number {
     // `withSpan(() => publish(record))` leaves what the calls in its callback leave.
@@ -115,6 +116,7 @@ export class Layer {
         ? this.#leftBy(fn, caller)
         : this.#layerOf(module).#leftToImporters(fn, caller);
     };
+    // A callee that catches its errors may report them in its result, so a caller that reads it may retry.
     const inResult = readsResult(use) ? this.allObligations & Obligation.HandleErrors : 0;
     return callees.length > 0 ? combined(callees.map(ofCallee)) | inResult : this.allObligations;
   }
@@ -133,7 +135,10 @@ export class Layer {
     return known.get(fn) ?? this.allObligations;
   }
 
-  /** A publisher's direct caller may lock, recover or supply the sends. Its own run shows that. */
+  /**
+   * What a function of this module leaves to callers in other files. If the module calls a publisher
+   * directly, it may lock, recover or supply the sends itself, which only a run of the module shows.
+   */
   #leftToImporters(fn: IrFunction, caller: Layer): number {
     const inherited = this.#leftBy(fn, caller);
     const mayDischarge =

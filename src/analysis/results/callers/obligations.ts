@@ -28,7 +28,7 @@ export const ALL_OBLIGATIONS =
 /** With one of these, nearly any code in a caller can matter. */
 export const OPEN_ENDED = Obligation.Recover | Obligation.TakePart;
 
-/** The obligations of each entry point that works on a transaction, by its position in the text. */
+/** The obligations of each entry point that works on a transaction, by the offset of its function. */
 export type Obligations = ReadonlyMap<number, number>;
 
 export const combined = (sets: Iterable<number>): number => [...sets].reduce((all, bits) => all | bits, 0);
@@ -39,7 +39,8 @@ const RECOVERIES: readonly Fate[] = ['exits', 'replaced', 'discarded'];
 function obligationsAfter({ fate, origins }: FateRecord, { assumptions, contexts }: Run): number {
   // The analysis of a caller does not explore a failed abort in another file.
   if (fate === 'exits' || origins.every(({ call }) => call?.table.operation === 'abort')) return 0;
-  // The replacement of a producer of unknown origin, such as a global one, cannot be seen, so it is assumed.
+  // A closed producer counts as replaced if its client was only inferred, as for a global one, whose
+  // replacement cannot be seen. It also does if each call starts by connecting the object that owns it.
   const isRenewed = assumptions.size > 0 || origins.every(({ site }) => contexts.get(site)?.connectsOwner);
   const isRecovered = RECOVERIES.includes(fate) || (fate === 'closed' && isRenewed);
   return Obligation.HandleErrors | (isRecovered ? 0 : Obligation.Recover);

@@ -16,7 +16,7 @@ export interface Contracts {
   readonly hasTransaction: (file: string) => boolean;
   /** Whether a module creates a producer from settings that its callers may decide. */
   readonly hasUnknownSettings: (module: IrModule) => boolean;
-  /** With `isSkipped`, this takes another run. Undefined if the module cannot be analysed. */
+  /** `isSkipped` runs the module again without some entry points. Undefined if it cannot be analysed. */
   readonly obligationsOf: (
     module: IrModule,
     isSkipped?: (at: Location) => boolean,
@@ -34,6 +34,7 @@ export class Publishers {
     readonly contracts: Contracts,
   ) {}
 
+  /** Whether a file is a publisher. */
   readonly has = onceByKey((file: string): boolean => this.contracts.hasTransaction(file));
 
   /** The imports of a file that may lead to a publisher. */
@@ -71,6 +72,7 @@ export class Publishers {
       const byEntry = module && this.contracts.obligationsOf(module);
       return byEntry?.size ? combined(byEntry.values()) : ALL_OBLIGATIONS;
     };
+    // If no publisher is known, assume the worst.
     return files.length === 0 ? ALL_OBLIGATIONS : combined(files.map(ofFile));
   }
 

@@ -10,7 +10,7 @@ import { callRolesOfNames } from '../../selection/access.js';
 import { keyName } from '../../selection/flow.js';
 import { callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type CallUse } from './uses.js';
 
-/** The calls that may hand the work in again. Inside a loop, so may one that adds to the loop's list. */
+/** The calls that may queue the work again. Inside a loop, so may one that adds to the loop's list. */
 const REQUEUING = /^(?:emit|unshift)$/;
 const REQUEUING_IN_LOOP = /^(?:emit|unshift|push|concat|splice)$/;
 
@@ -18,9 +18,10 @@ const REQUEUING_IN_LOOP = /^(?:emit|unshift|push|concat|splice)$/;
 export function passesToUnknownCode({ call, fn, passes, runs, name }: CallUse): boolean {
   if (!passes) return false;
   if (runs) return true;
-  // A consumer emits its records as 'data'.
+  // A consumer emits its records as 'data' or 'message'. An event with a computed name may be either.
   if (name === 'on' || name === 'once') {
-    return /^(?:data|message)$/.test(keyName(call.args[0]?.value) ?? 'data');
+    const event = keyName(call.args[0]?.value);
+    return event === undefined || /^(?:data|message)$/.test(event);
   }
   // An undeclared function, such as `describe`, is unknown code, which is assumed not to retry.
   const isGlobal =
@@ -32,23 +33,28 @@ export function passesToUnknownCode({ call, fn, passes, runs, name }: CallUse): 
  * Whether a failure may be followed by another call that sends the same records.
  *
  * @param uses - All uses in the module.
- * @param mayRecord - The callee catches errors, and may record them where its caller looks.
+ * @param mayRecordFailure - The callee catches errors, and may record them where its caller looks.
  */
-export function mayBeRepeated(use: CallUse, uses: readonly CallUse[], mayRecord = true): boolean {
+export function mayBeRepeated(use: CallUse, uses: readonly CallUse[], mayRecordFailure = true): boolean {
   const { call, block, fn, name } = use;
   const onSuccess = reachableFrom([block], (from) =>
     successorsWithHandlerOf(from).filter((next) => next !== from.handler),
   );
-  // The next element of a list is other work, unless a success ends the loop.
-  const withSameWork = (from: Block): Block[] =>
+  // Skip the next iteration of `for (const record of records) publish(record)`, which sends another record.
+  // A loop that a success leaves is a retry loop, so its next iteration is kept.
+  const successorsWithSameWork = (from: Block): Block[] =>
     from.terminator.op === 'next' && onSuccess.has(from) && getsElement(call, from.terminator, fn)
       ? [from.terminator.done]
       : successorsWithHandlerOf(from);
-  const later = callsAfter(use, withSameWork);
-  const afterSuccess = callsAfter(use, (from) => withSameWork(from).filter((next) => next !== from.handler));
+  const later = callsAfter(use, successorsWithSameWork);
+  const afterSuccess = callsAfter(use, (from) =>
+    successorsWithSameWork(from).filter((next) => next !== from.handler),
+  );
   // A later statement may fail too, after the commit has succeeded.
-  const handlers = [...reachableFrom([block], withSameWork)].flatMap(({ handler }) => handler ?? []);
-  const afterFailure = callsIn(reachableFrom(handlers, withSameWork));
+  const handlers = [...reachableFrom([block], successorsWithSameWork)].flatMap(
+    ({ handler }) => handler ?? [],
+  );
+  const afterFailure = callsIn(reachableFrom(handlers, successorsWithSameWork));
 
   const useOf = (other: Call): CallUse | undefined => uses.find((known) => known.call === other);
   const requeuing = block.isInLoop ? REQUEUING_IN_LOOP : REQUEUING;
@@ -68,13 +74,14 @@ export function mayBeRepeated(use: CallUse, uses: readonly CallUse[], mayRecord 
   if (!call.isDiscarded && later.some((other) => other === call || useOf(other)?.passes === true))
     return true;
   // The callee may have recorded the failure for a later call of the same name.
-  return mayRecord && later.some((other) => useOf(other)?.name === name);
+  return mayRecordFailure && later.some((other) => useOf(other)?.name === name);
 }
 
 /** Whether a wrapper such as `withSpan(name, task)` calls a parameter, and never again after a failure. */
 export const callsParameterOnce = oncePer((wrapper: IrFunction, module: IrModule): boolean => {
   const functions = module.functions.filter(({ at }) => contains(wrapper.at, at));
   const names = wrapper.parameterNames.filter((name) => name !== undefined);
+  // A destructured or rest parameter cannot be followed by its name.
   if (names.length < wrapper.parameters.length || wrapper.restIndex !== undefined) return false;
   const uses = usesAmong(functions, callRolesOfNames(module, names)).filter(
     ({ call, runs }) => runs || !looksLikeLogging(call.path),

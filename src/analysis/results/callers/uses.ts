@@ -54,6 +54,7 @@ export const callsAfter = ({ call, block }: CallUse, next = successorsWithHandle
   ...callsIn(reachableFrom(next(block), next)),
 ];
 
+/** Whether a call logs, or only computes an argument of another call, which is judged by itself. */
 export const isLogging = ({ path, isOperand = false }: Call): boolean => isOperand || looksLikeLogging(path);
 
 /** Whether an instruction assigns a field or an outer variable. */
@@ -80,6 +81,7 @@ const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>
 export function hidesErrors({ call, block, fn }: CallUse, { functions }: IrModule): boolean {
   if (call.isAwaited) {
     const handling = [...reachableFrom(block.handler ? [block.handler] : [], successorsWithHandlerOf)];
+    // A write after the call, such as `job.isSent = true`, shows a failure by being skipped.
     const recordsSuccess = allInstructionsOf(fn).some(
       (code) => isVisibleWrite(code, fn) && code.at.start > call.at.start,
     );
@@ -97,7 +99,7 @@ export function hidesErrors({ call, block, fn }: CallUse, { functions }: IrModul
 }
 
 /** Whether a function may return normally after it has caught an error. */
-export function mayEndErrors({ names, blocks }: IrFunction): boolean {
+export function maySwallowErrors({ names, blocks }: IrFunction): boolean {
   if (names.has('catch')) return true;
   const handlers = blocks.flatMap(({ handler }) => handler ?? []);
   const afterCatch = [...reachableFrom(handlers, successorsWithHandlerOf)];

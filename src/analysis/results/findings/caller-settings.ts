@@ -21,6 +21,7 @@ import type { Environment, Run } from '../runs/run-checks.js';
 /** The mistakes in a file's producer settings that the runs of its nearest importers find. */
 function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMistake[] {
   const importers: string[] = [];
+  // Only the order of the visits is used: it collects the nearest importers first.
   reachableFrom([file], (reached) => {
     if (reached !== file) importers.push(reached);
     return importers.length < MAX_SETTINGS_IMPORTERS ? importersOf(reached, scope.root) : [];
@@ -42,7 +43,7 @@ export function callerSettingReports(
   if (unknownSettings.size === 0 || operations.size === 0 || !isInProject(environment)) return [];
   return mistakesSeenByImporters(project.linted.file, environment).flatMap(({ at, ...mistake }) => {
     // The importers have seen the saved file. An unsaved edit elsewhere moves the settings, but keeps their
-    // length.
+    // length. So match them by length, and by position too only if several have that length.
     const sameLength = [...unknownSettings].filter(([{ start, end }]) => end - start === at.end - at.start);
     const site = sameLength.find(([{ start }]) => sameLength.length === 1 || start === at.start)?.[1];
     return site ? { ...mistake, site, call: site, operation: 'create' } : [];

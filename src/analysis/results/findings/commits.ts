@@ -10,6 +10,7 @@ export const commitsIn = ({ operations }: Run): OperationCall[] =>
 
 /** The commits of the transaction that a report is about, as keys from line-key.ts. */
 export function commitLinesOf({ call }: Pick<CheckReport, 'call'>, run: Run): string[] {
+  // The reported call may be the begin itself.
   const reportedBegin = run.operations.get(call)?.begin ?? call;
   return commitsIn(run)
     .filter(({ site, begin }) => site === call || begin === reportedBegin)

@@ -24,11 +24,13 @@ export function decisionsOf(
   const decisions: Decision[] = [];
   for (const [at, bothSides] of sides) {
     const test = nodes.get(at);
+    // Each side maps an operation's table to the variants that have taken that side.
     const [ifTrue = 0n, ifFalse = 0n] = bothSides.map((side) => side.get(table));
     if (!test || !((ifTrue | ifFalse) & followed)) continue;
     // An error-first callback also runs after a success.
     if (table.style === 'callback' && successPathBranches.has(at) && !enclosingCatch(test)) continue;
 
+    // The test counts as true only if none of the followed variants takes its false side.
     const side = (ifFalse & followed) === 0n;
     const onOtherSide = side ? ifFalse : ifTrue;
     const recoverableOnOtherSide = onOtherSide & ~followed & maskOf(table, 'application-recoverable');

@@ -8,8 +8,8 @@ import type { FateRecord } from '../runs/producer-fates.js';
 import type { Run } from '../runs/run-checks.js';
 
 /**
- * Whether the entry point of a report replaces its producer after some error, if only behind a test that is
- * never true.
+ * Whether the entry point of a report replaces its producer after some error. A replacement behind a test
+ * that is never true counts too: `intended` is the run that enters such branches.
  */
 export function recreatesProducer({ fates, intended }: Run, { call }: CheckReport): boolean {
   const entry = entrySiteOf(call).at;
@@ -18,23 +18,21 @@ export function recreatesProducer({ fates, intended }: Run, { call }: CheckRepor
   );
 }
 
-/**
- * The paths on which the call of a report fails. Those of an abort include the failures that lead to it,
- * since its own error is often only logged. If no path gets past the abort, a failed commit shows
- * what the code around the transaction does.
- */
+/** The paths that show what the program does after the call of a report has failed. */
 function fatesAfter({ fates, operations }: Run, { call, operation, client }: CheckReport): FateRecord[] {
   const ofCall = fates.filter(({ origins }) => origins.some(({ site }) => site === call));
   if (operation !== 'abort') return ofCall;
   // With most clients, it is right to keep the producer after a successful abort.
   if (ofCall.length > 0 && !breaksOnFailedSend(client)) return ofCall;
 
+  // An abort's own error is often only logged, so add the failures that lead to the abort.
   const begin = operations.get(call)?.begin?.at;
   const ofTransaction = fates.filter(({ origins }) =>
     origins.some((origin) => begin && origin.begin?.at === begin),
   );
   const aborted = [...ofCall, ...ofTransaction.filter(({ isAborted }) => isAborted)];
   if (aborted.length > 0) return aborted;
+  // No path gets past the abort. A failed commit shows what the code around the transaction does.
   return ofTransaction.filter(({ origins }) => origins[0]?.call?.table.operation === 'commit');
 }
 

@@ -34,17 +34,17 @@ const subjectOf = ({ method, table: { operation } }: OperationCall): string =>
  */
 function callsBetween(site: Site, handler: Site | undefined): TracePoint[] {
   const place = userSite(site);
-  const isLeft = (call: Site): boolean =>
+  const isLeftByError = (call: Site): boolean =>
     !isModelCode(call.at) && !handler?.chain.includes(call) && !contains(call.at, place.at);
-  const calls = place.chain.slice(0, -1).filter(isLeft).reverse();
+  const calls = place.chain.slice(0, -1).filter(isLeftByError).reverse();
   return calls
     .filter((_, index) => index === 0 || index === calls.length - 1)
     .map((call) => [call, 'the error comes out of this call']);
 }
 
 /**
- * The last choice that has made a difference to an error's path. A test makes none if its other side leads to
- * the same place.
+ * The last choice that has made a difference to an error's path. A test makes none if the origin has both of
+ * its sides, because the two paths have then been joined again.
  */
 function decidingChoice({ choices, call }: ErrorOrigin, error: NamedError | undefined): Choice | undefined {
   const isTaken = ({ mask }: Choice): boolean =>
@@ -125,6 +125,7 @@ function withOmission(
   { kind, site, offender }: CheckReport,
   action: string,
 ): TracePoint[] {
+  // `lastCatch` is -1 if no step is a handler.
   const lastCatch = steps.findLastIndex(([, , role]) => role === 'catch');
   const beforeHandler = lastCatch < 0 ? [...steps] : steps.slice(0, lastCatch);
   const inHandler = lastCatch < 0 ? [] : steps.slice(lastCatch + 1).filter(([place]) => place);

@@ -14,7 +14,7 @@ import { commitsIn } from './commits.js';
 import { DESCRIPTORS } from './kind-descriptors.js';
 import type { Run } from '../runs/run-checks.js';
 
-/** With these details, the project has left out a step that only it can take, whoever owns the kind. */
+/** With these details, the project has left out a step that only it can take, whatever `owner` says. */
 const OMISSIONS: ReadonlySet<CheckReport['detail']> = new Set([
   'next-call',
   'no-id',
@@ -77,6 +77,7 @@ export function isMistakeOfPackage(report: CheckReport, run: Run): boolean {
   // In `quietly(() => bus.run(work))`, the project has put its own transaction under the package's `catch`.
   if (kind === 'swallowed' && origin) {
     const isFromOtherCall = !isUnderCall(origin.begin) && projectCallOf(project, origin.site) !== call;
+    // It is then the project's mistake if the operation that failed runs inside this call.
     if (isFromOtherCall) return !origin.site.chain.includes(call);
   }
 

@@ -18,8 +18,8 @@ type Nodes = ReadonlyMap<Location, TSESTree.Node>;
 function handlerOf(node: TSESTree.Node): TSESTree.Node | undefined {
   const next = nextInChain(node);
   if (next) return rejectionHandlerOf(next) ?? handlerOf(next);
-  const attempt = discardOf(node) ? undefined : enclosingTry(node);
-  return attempt && (attempt.handler ?? handlerOf(attempt));
+  const tryStatement = discardOf(node) ? undefined : enclosingTry(node);
+  return tryStatement && (tryStatement.handler ?? handlerOf(tryStatement));
 }
 
 /** Whether nothing would catch what a handler throws, as in `setInterval(() => flush().catch(handler))`. */
@@ -36,8 +36,8 @@ function isUncaught(handler: Site, nodes: Nodes, { fireAndForget }: Run): boolea
 }
 
 /**
- * Whether nothing would catch a rethrow. A timer counts even if the report's own path is another, as with
- * `await run(); setInterval(run)`.
+ * Whether nothing would catch a rethrow, on this path or when a timer runs the same handler. With
+ * `await run(); setInterval(run)`, the report may come from the first call, but the timer counts too.
  */
 export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
   isUncaught(handler, nodes, run) ||
@@ -55,8 +55,8 @@ export function isInRoute(handler: Site, { repeated }: Run): boolean {
 }
 
 /**
- * Whether `no-unguarded-abort` would report the abort of a report next. That rule is also silent while the
- * handler swallows its error, but another report then asks for a rethrow.
+ * Whether `no-unguarded-abort` reports the abort of a report, or would once the other reports are fixed. That
+ * rule is silent while the handler swallows its error, but the fix for that is a rethrow.
  */
 export function isAbortUnguarded({ offender, origin }: CheckReport, nodes: Nodes, { reports }: Run): boolean {
   if (reports.some((other) => other.kind === 'unguarded-abort' && other.offender === offender)) return true;

@@ -19,6 +19,7 @@ export function timerOverlapOf(
   run: Run,
 ): Finding['timerOverlap'] {
   const operation = run.operations.get(call);
+  // The reported call may be the begin itself.
   const reportedBegin = userSite(operation?.begin ?? call).at;
   // With `same-id`, the mistake is that different producers have one transactional id.
   const sharesProducer = ({ site, producer }: OperationCall): boolean =>

@@ -23,6 +23,7 @@ const IMPORTED_NAMES = /\{[^{}]*\}\s*(?:from|=\s*require)/g;
 
 /** Whether each importer calls a function, and none passes it on, as in `subscribe('orders', publish)`. */
 function isOnlyCalled(name: string, { file, root }: ExaminedFile): boolean {
+  // A published package has callers that cannot be seen.
   if (root === undefined || !/^\w+$/.test(name) || isInPublishedPackage(file, root)) return false;
   return workspaceImportersOf(file, root).every((importer) => {
     const code = readSource(importer)?.replace(IMPORTED_NAMES, '') ?? '';
@@ -38,7 +39,7 @@ export function withoutTransactionsEndedByCallers(run: Run, linted: ExaminedFile
   const { functions } = run.project.linted;
   const nameOf = ({ entry }: FailureFate): string => functions.find(({ at }) => at === entry)?.name ?? '';
 
-  function isEnded(report: CheckReport): boolean {
+  function isEndedByCallers(report: CheckReport): boolean {
     const commits = commitLinesOf(report, run);
     const saved = commits.map((commit) => savedKeyOf(linted, commit));
     const inFile = footprintOf(run).failures.filter((failure) =>
@@ -47,7 +48,8 @@ export function withoutTransactionsEndedByCallers(run: Run, linted: ExaminedFile
     const inCallers = imported.filter((failure) => failure.commits.some((key) => saved.includes(key)));
     if (inCallers.length === 0 || !inCallers.every((failure) => failure.isEnded)) return false;
 
-    // A function that exits after a failed send shows nothing about what its callers do after other errors.
+    // Other errors, such as the application's own, may still leave the transaction open. Only the outermost
+    // callers decide that, since they may end what an inner one leaves open.
     const isOutermost = ({ entry }: FailureFate): boolean =>
       !inCallers.some(({ executed }) => executed.includes(lineKeyOf(entry)));
     if (inCallers.some((failure) => failure.isLeftOpen && isOutermost(failure))) return false;
@@ -57,6 +59,7 @@ export function withoutTransactionsEndedByCallers(run: Run, linted: ExaminedFile
     return inFile.every((failure) => failure.isEnded || isLeftToImporters(failure));
   }
 
-  const isWithdrawn = (report: CheckReport): boolean => isComplete && isLeftOpen(report) && isEnded(report);
+  const isWithdrawn = (report: CheckReport): boolean =>
+    isComplete && isLeftOpen(report) && isEndedByCallers(report);
   return { ...run, reports: run.reports.filter((report) => !isWithdrawn(report)) };
 }

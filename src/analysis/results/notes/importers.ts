@@ -77,6 +77,7 @@ export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importe
     return true;
   }
 
+  /** @param passesThroughSkipped - Whether to go on to the importers of a file that the lint skips. */
   function visit(file: string, passesThroughSkipped: boolean): 'found' | 'ignored' | 'cut' {
     if (seen.has(file)) return 'ignored';
     seen.add(file);
@@ -84,7 +85,7 @@ export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importe
     if (!known && ++visited > MAX_VISITED_IMPORTERS) return 'cut';
 
     const reason = known?.analysis ? undefined : linted.skipReasonOf(file);
-    // Without a client among the dependencies, no caller is selected, although it imports the file.
+    // A file whose package lists no client is not linted, but it may still recover, so it is analysed here.
     const isSkipped = reason !== undefined && reason !== 'no-client-dependency';
     if (NOT_APPLICATION_CODE.includes(reason) || (isSkipped && !passesThroughSkipped)) return 'ignored';
 
@@ -110,6 +111,7 @@ export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importe
     return { footprints, unlinted, exist: true, isComplete: false };
   }
 
+  // If no importer reaches a transaction of the file, also search what the direct importers import.
   const all = [...footprints, ...found.flatMap((file) => files.get(file)?.analysis?.footprint ?? [])];
   const isReached = all.some(({ begins }) =>
     begins.some(({ calls }) => calls.some(({ at }) => at.file === linted.file)),

@@ -31,7 +31,8 @@ function methodsAround(source: Source, call: TSESTree.CallExpression, receiver: 
   const parameters = call.arguments.flatMap((arg) => (isFunction(arg) ? arg.params.slice(0, 1) : []));
   const textOf = (node: TSESTree.Node): string =>
     node.type === T.Identifier ? node.name : source.getText(unwrapped(node));
-  const holders = [receiver, assigneeOf(call) ?? receiver, ...parameters].map(textOf);
+  const assignee = assigneeOf(call);
+  const holders = [receiver, ...(assignee ? [assignee] : []), ...parameters].map(textOf);
   const methods: string[] = [];
   walk(enclosingFunction(call) ?? source.ast, source.visitorKeys, (node) => {
     const method = calledMethod(node);
@@ -64,6 +65,7 @@ export function mayBeBegin(source: Source, member: TSESTree.MemberExpression): b
   const { parent } = member;
   const name = lastNameOf(member) ?? '';
   if (!BEGINS.includes(name)) return false;
+  // The member is not called here. `transaction` is a common field name, so it needs `.bind` or `.call`.
   if (parent.type !== T.CallExpression || parent.callee !== member) {
     return name === 'beginTransaction' || /^(?:bind|call)$/.test(lastNameOf(parent) ?? '');
   }

@@ -14,6 +14,7 @@ export function savedLineOf(file: string, source: Source, line: number): number 
     lines.flatMap((text, index) => (text.trim() === wanted ? index + 1 : []));
   const now = placesIn(source.lines);
   const saved = placesIn(readSource(file)?.split(/\r\n|[\r\n]/) ?? []);
+  // If several lines have this text, the nth of them in the editor is the nth in the saved file.
   return now.length === saved.length ? saved[now.indexOf(line)] : undefined;
 }
 

@@ -87,14 +87,14 @@ export function unreadableWrapper(name: string, { file, obstacle, name: part }: 
   };
 }
 
-/** `file` has the begin. */
+/** The cause for a transaction that begins in `file`, which belongs to an installed package. */
 export const lostInPackage = (file: string): Cause => ({
   reason: 'lost-transaction',
   setting: 'modules',
   message: `${NOT_CHECKED} its sends could not be followed through '${packageNameOf(file)}'. Describe that package in the setting \`modules\`.`,
 });
 
-/** `subject` is a sentence up to the import's specifier. */
+/** @param subject - The start of the message, which the import's specifier continues. */
 export const unresolvedImport = (subject: string, specifier: string, target: Target): Cause => ({
   reason: 'unresolved-import',
   setting: 'modules',

@@ -129,20 +129,20 @@ function unfollowedWork(
     .flatMap((footprint) => footprint.escapes)
     .filter(({ at, wrapped }) => !isFollowed(at) && (!wrapped || beginsTransaction(wrapped)));
 
-  // An escape whose begin was not seen counts as one from a transaction with sends.
-  const working = linesReaching(begins, ['send', 'sendOffsets']).add(undefined);
-  const ending = linesReaching(begins, ['commit', 'abort']);
+  // An escape whose begin was not seen has the key `undefined`. It counts as one from a begin with sends.
+  const beginsWithSends = linesReaching(begins, ['send', 'sendOffsets']).add(undefined);
+  const beginsWithEnd = linesReaching(begins, ['commit', 'abort']);
 
   /** Unknown code that does not get the transaction is suspected only if nothing else can do its sends. */
   function mayDoWork({ begin, isPassed }: Escape): boolean {
     if (isPassed) return true;
-    return !working.has(begin) && !escapes.some((other) => other.isPassed && other.begin === begin);
+    return !beginsWithSends.has(begin) && !escapes.some((other) => other.isPassed && other.begin === begin);
   }
   const isFromLibraryUser = ({ at, specifier, isFromCaller }: Escape): boolean =>
     isFromCaller && specifier === undefined && !hasCallers(at.file);
 
-  const unknown = escapes.filter((escape) => mayDoWork(escape) && !isFromLibraryUser(escape));
-  const found = unknown.flatMap((escape): UncheckedTransaction[] => {
+  const suspectEscapes = escapes.filter((escape) => mayDoWork(escape) && !isFromLibraryUser(escape));
+  const found = suspectEscapes.flatMap((escape): UncheckedTransaction[] => {
     const { at, specifier } = escape;
     const linted = files.get(at.file);
     return linted ? [{ at, specifier, cause: causeOfEscape(escape, linted, commits) }] : [];
@@ -151,8 +151,8 @@ function unfollowedWork(
   const lost: Location[] = [];
   for (const begin of begins) {
     const line = lineKeyOf(begin.at);
-    const escaped = unknown.filter((escape) => escape.begin === line);
-    const isSeen = working.has(line) || (ending.has(line) && escaped.length === 0);
+    const escaped = suspectEscapes.filter((escape) => escape.begin === line);
+    const isSeen = beginsWithSends.has(line) || (beginsWithEnd.has(line) && escaped.length === 0);
     if (isSeen && !escaped.some(({ losesError }) => losesError)) continue;
 
     lost.push(...begin.calls.map((call) => call.at));
@@ -189,8 +189,9 @@ export function uncheckedTransactionsIn(
 
   const examined = footprintsOf(files);
   const first = resultWith(examined);
-  const more = new Set(first.found.flatMap(({ at }) => searchOf(at.file).footprints));
-  const { found, lost } = more.size > 0 ? resultWith([...examined, ...more]) : first;
+  const importerFootprints = new Set(first.found.flatMap(({ at }) => searchOf(at.file).footprints));
+  const { found, lost } =
+    importerFootprints.size > 0 ? resultWith([...examined, ...importerFootprints]) : first;
   const confirmed = found.map((transaction) => ({
     ...transaction,
     isConfirmed: searchOf(transaction.at.file).isComplete,

@@ -66,8 +66,9 @@ const CALLED_OR_DECLARED_NAME = /(?<![\w$])[\w$]+(?=\s*[(<=:])/g;
  * file.
  */
 function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): boolean {
-  const [token] = receiver.type === T.CallExpression ? receiver.arguments : [];
-  return spellsFile(token ? (lastNameOf(token) ?? source.getText(token)) : spelledName(receiver), file);
+  const [injectionToken] = receiver.type === T.CallExpression ? receiver.arguments : [];
+  if (!injectionToken) return spellsFile(spelledName(receiver), file);
+  return spellsFile(lastNameOf(injectionToken) ?? source.getText(injectionToken), file);
 }
 
 /** `orders` spells `orders.js` and `orders.service.ts`. */
@@ -87,7 +88,8 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
     source.getAncestors(call).some((node) => declaredName(node) === spelledName(call));
   if (file === target) return (!receiver || receiver.type === T.ThisExpression) && !isRecursive();
   if (!receiver) {
-    return modulePathOf(join(file, '..', importedFrom(source, call) ?? '?')) === modulePathOf(target);
+    const specifier = importedFrom(source, call);
+    return specifier !== undefined && modulePathOf(join(file, '..', specifier)) === modulePathOf(target);
   }
   return (
     isNamedAfter(source, receiver, target) ||
@@ -117,8 +119,8 @@ export const areInRelatedPackages = (file: string, other: string): boolean =>
   mayUsePackageOf(file, other) || mayUsePackageOf(other, file);
 
 /**
- * Whether a callee that comes from an import may be a function of `target`. It is not if the import is a file
- * of the project that neither leads there, nor is a registry that `target` imports.
+ * Whether an imported callee may be a function of `target`. If the import is a file of the project, that file
+ * must lead to `target`, or be imported by it, as a registry is.
  */
 function mayProvide(specifier: string | undefined, file: string, target: string, root: string): boolean {
   const origin = specifier === undefined ? undefined : resolveSpecifier(specifier, file, root);
@@ -231,7 +233,7 @@ export function unfollowedCalls(
   // The search below adds each name that another file declares too.
   const ambiguous = new Set(ambiguousNamesOf(files, begins, targets));
   const candidates: Candidate[] = [];
-  /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
+  /** The file and name of each followed call. Other calls of that name there are not reported. */
   const traced = new Set<string>();
 
   /** Parsing is slow, so the text is searched first. */

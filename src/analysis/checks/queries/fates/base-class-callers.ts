@@ -23,6 +23,7 @@ function thisOf({ values, shared }: Interpreter, { receiver, callee }: Entry): V
   return (cell && shared.get(cell)?.items[0]) ?? receiver;
 }
 
+/** An inherited function that mentions an exported method, and that this run may not have followed to it. */
 export function callerInBaseClass(interpreter: Interpreter, entry: Entry): IrFunction | undefined {
   const { kind, callee } = entry;
   const receiver = thisOf(interpreter, entry);
@@ -33,23 +34,24 @@ export function callerInBaseClass(interpreter: Interpreter, entry: Entry): IrFun
     object?.prototype && state.get(interpreter.force(state, object.prototype));
   const instance = receiver && state.get(receiver);
   // The arrow functions of a base class are fields of the instance.
-  const inherited = contentsOf(instance)
+  const inheritedArrows = contentsOf(instance)
     .flatMap(functionsIn)
     .filter(({ at }) => at.file !== callee.fn.at.file);
-  // Unlike a method, an arrow function is an entry point even if another member calls it.
+  // Unlike a method, an arrow function is an entry point even if another member calls it. The base class may
+  // call that member instead, so its name counts too.
   const names =
     callee.fn.kind === 'arrow'
       ? [...relevanceOf(interpreter.project.linted, [callee.fn.name ?? '']).names]
       : [callee.fn.name ?? ''];
-  const isInUnseenCode = (fn: IrFunction): boolean =>
+  const isImportedOrNotExecuted = (fn: IrFunction): boolean =>
     fn.at.file !== callee.fn.at.file || !interpreter.entered.has(fn);
   const namesEntryPoint = (fn: IrFunction): boolean =>
     names.some((name) => name !== 'constructor' && fn.names.has(name));
 
   // The parent of the instance is the prototype of its own class, so the base classes start one further up.
   for (let base = parentOf(parentOf(instance)); base; base = parentOf(base)) {
-    const methods = [...base.fields.values()].flatMap(functionsIn).concat(inherited);
-    const caller = methods.find((fn) => isInUnseenCode(fn) && namesEntryPoint(fn));
+    const methods = [...base.fields.values()].flatMap(functionsIn).concat(inheritedArrows);
+    const caller = methods.find((fn) => isImportedOrNotExecuted(fn) && namesEntryPoint(fn));
     if (caller) return caller;
   }
   return undefined;

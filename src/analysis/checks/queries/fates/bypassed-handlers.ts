@@ -19,9 +19,7 @@ export interface Bypass {
   readonly handler: Site;
 }
 
-/**
- * The variants of an error after which a handler ends with the producer kept. A path that exits has no state.
- */
+/** The variants for which a handler keeps the producer. `states` lacks the paths that exit the process. */
 function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord): bigint {
   return states
     .filter((state) => !(state.marks & STOPPED) && !state.sessionOf(producer)?.isClosed)

@@ -42,10 +42,10 @@ export class CloseWatchers {
   /** For each failed operation, the library calls and shared stores on its paths, with their variants. */
   readonly #effects = new Map<Site, Map<Site, bigint>>();
   /**
-   * The calls and stores that cannot be a signal: a success has them too, or they only answer a request or
-   * compute an argument.
+   * The calls and stores that cannot signal a failure: those that also run after a success, calls on a
+   * parameter (`response.send()`), and calls that compute an argument (`format` in `log(format(error))`).
    */
-  readonly #ordinary = new Set<Site>();
+  readonly #nonSignals = new Set<Site>();
   /** Where the time is stored after a commit, so that a watchdog can see that the commits have stopped. */
   #heartbeat: Site | undefined;
 
@@ -54,8 +54,8 @@ export class CloseWatchers {
   constructor(private readonly interpreter: Interpreter) {}
 
   #addEffect({ isOnSuccessPath, errors: [error] }: State, effect: Site): void {
-    if (isOnSuccessPath) this.#ordinary.add(effect);
-    if (!error || this.#ordinary.has(effect)) return;
+    if (isOnSuccessPath) this.#nonSignals.add(effect);
+    if (!error || this.#nonSignals.has(effect)) return;
     for (const { site, mask } of error.origins) {
       const effects = this.#effects.get(site) ?? new Map<Site, bigint>();
       this.#effects.set(site, effects.set(effect, mask | (effects.get(effect) ?? 0n)));
@@ -71,7 +71,7 @@ export class CloseWatchers {
       }
     },
     calledUnknown: (callee, { site, code }) => {
-      if (code?.isOperand === true || isArgument(callee)) this.#ordinary.add(site);
+      if (code?.isOperand === true || isArgument(callee)) this.#nonSignals.add(site);
     },
     escaped: (state, _values, site) => {
       this.#addEffect(state, site);
@@ -95,17 +95,18 @@ export class CloseWatchers {
     if (store) return store.site;
 
     for (const [effect, mask] of this.#effects.get(origin.site) ?? []) {
-      if (overlap(mask, origin.mask) && !this.#ordinary.has(effect)) return effect;
+      if (overlap(mask, origin.mask) && !this.#nonSignals.has(effect)) return effect;
     }
     return undefined;
   }
 
-  /** The place through which other code may notice the close. For an exported producer, its creation. */
+  /** Where other code may notice the close, if anywhere. */
   watcherOf(producer: Value, origin: ErrorOrigin): Site | Location | undefined {
     const signal = this.#signalAfter(origin) ?? this.#heartbeat;
     if (signal) return signal;
     if (!isExportedOrReturned(this.interpreter, producer)) return this.#statusRead();
 
+    // Any code that gets the producer may test it, so name its creation, or else the failed call.
     const creation = producer.kind === 'term' ? producer.site : undefined;
     return creation ?? origin.site;
   }

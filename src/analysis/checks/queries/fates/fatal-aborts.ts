@@ -22,20 +22,20 @@ export class FatalAborts implements Observer {
   readonly #isRecovered = new Map<Site, boolean>();
 
   /** The entry point of each abort that has failed. */
-  readonly #failed = new Map<Site, IrFunction>();
+  readonly #entryOfAbort = new Map<Site, IrFunction>();
 
   constructor(private readonly coverage: Coverage) {}
 
   /** The verdict on an abort. If all paths from its failure were dropped, they may have recovered. */
   #holds(verdicts: ReadonlyMap<Site, boolean>, abort: Site | undefined): boolean {
     if (!abort) return false;
-    const entry = this.#failed.get(abort);
+    const entry = this.#entryOfAbort.get(abort);
     return verdicts.get(abort) ?? (entry !== undefined && this.coverage.hasGap('pruned', entry));
   }
 
   readonly raised: Required<Observer>['raised'] = (_, error) => {
     if (!isRefusableAbort(error)) return;
-    for (const { site } of error.origins) this.#failed.set(site, this.coverage.current);
+    for (const { site } of error.origins) this.#entryOfAbort.set(site, this.coverage.current);
   };
 
   /** @param endsProgram - The path has exited or stopped. Otherwise it returns, throws or begins again. */
@@ -48,7 +48,8 @@ export class FatalAborts implements Observer {
         // `if (isShuttingDown) return`, may be infeasible.
         for (const { site } of holds ? error.origins : certainOrigins(error)) {
           // If the abort was repeated, its last failure decides for the first attempt too.
-          for (const abort of [site, errors[0]?.abort ?? site]) {
+          const firstAttempt = errors[0]?.abort;
+          for (const abort of firstAttempt ? [site, firstAttempt] : [site]) {
             verdicts.set(abort, holds && verdicts.get(abort) !== false);
           }
         }

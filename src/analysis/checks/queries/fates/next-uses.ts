@@ -39,8 +39,8 @@ const decidesNextTransaction = (use: ProducerUse): boolean =>
   isReuse(use) || (use.time !== 'at-once' && (isRecovery(use) || use.kind === 'ends'));
 
 /**
- * The uses to judge an error by. If the next call was run from this very error, only that call counts.
- * Otherwise the paths of all errors of the operation do.
+ * The uses that decide whether an error is recovered from. If a second call was run after this very error,
+ * they are that call's uses. Otherwise they are the uses after any error of the same operation.
  */
 function nextUsesOf(error: ErrorRecord, uses: readonly ProducerUse[]): readonly ProducerUse[] {
   const deciding = uses.filter(decidesNextTransaction);
@@ -78,6 +78,7 @@ function recoveredVariants(nextUses: readonly ProducerUse[], hasStored: boolean)
   function isDueToFailure({ kind, time, readsFailureState, branches }: ProducerUse): boolean {
     // A path has branches only behind a test of what the failure wrote, or inside an error handler.
     const mayKnowOfFailure = readsFailureState || hasStored || branches.length > 0;
+    // A stop within the failed loop counts without such a sign.
     return mayKnowOfFailure || (kind === 'stops' && time === 'next-iteration');
   }
   return variantsWhere(nextUses, (use) => isRecovery(use) && isDueToFailure(use));

@@ -69,6 +69,7 @@ const hasClearedShared = (state: State): boolean =>
 export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replaced' | undefined {
   if (!has(error, Status.ClosedOrReplaced)) return undefined;
   if (has(error, Status.Replaced)) return 'replaced';
+  // A close together with `this.producer = null` makes the next call create a new producer.
   return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
 }
 

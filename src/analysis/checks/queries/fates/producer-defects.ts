@@ -55,6 +55,7 @@ export function mayBeRefusal(error: ErrorRecord): boolean {
 
 /** Whether an operation after a close or a replacement gets a producer that works, or will never run. */
 export function completesRecovery(event: OperationEvent, error: ErrorRecord): boolean {
+  // A call that a transaction runner makes is not the program's own recovery.
   if (event.runner || !has(error, Status.ClosedOrReplaced)) return false;
   if (event.operation !== 'begin') return isRenewal(event);
   return !defectAt(event, error) || hasAskedToStop(event.state, error);
@@ -62,7 +63,7 @@ export function completesRecovery(event: OperationEvent, error: ErrorRecord): bo
 
 /**
  * Whether a path ends so that it needs no other producer. Closing and throwing is a way to stop a consumer or
- * a job, whose crash listener may exit. A server just answers the request.
+ * a job, whose crash listener may exit. A route's throw stops nothing: the server answers, and keeps running.
  */
 export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
   if (kind === 'throw') return entry.kind !== 'request' && !has(error, Status.Replaced);

@@ -56,9 +56,10 @@ export class ProducerUses {
   readonly #failureState: FailureState;
   readonly #byOperation = new Map<Site, ProducerUse[]>();
   readonly #hasStopped = new Map<ErrorRecord, boolean>();
+  /** The keys of the producers for which {@link recoversFromRefusal} holds. */
   readonly #recoveredFromRefusal = new Set<string>();
-  /** The errors that the running second call follows. */
-  #previous: readonly ErrorRecord[] = [];
+  /** While a second call runs, the errors with which the first call ended. */
+  #errorsOfFirstCall: readonly ErrorRecord[] = [];
 
   constructor(private readonly interpreter: Interpreter) {
     this.#failureState = new FailureState(interpreter);
@@ -69,9 +70,11 @@ export class ProducerUses {
     return this.interpreter.previous !== undefined;
   }
 
-  /** The errors that a path follows, until another transaction begins. */
+  /** The errors to which a use on this path is attributed. A new transaction ends that attribution. */
   #errorsOf({ errors }: State): readonly ErrorRecord[] {
-    return this.#isSecondCall ? this.#previous : errors.filter((error) => !has(error, Status.Restarted));
+    return this.#isSecondCall
+      ? this.#errorsOfFirstCall
+      : errors.filter((error) => !has(error, Status.Restarted));
   }
 
   #timeOf(error: ErrorRecord): ProducerUse['time'] {
@@ -127,8 +130,8 @@ export class ProducerUses {
     }
 
     // An abort is never a reuse. A connect is one only after a failed connect.
-    const isConnect = operation === 'init' && error.table?.operation !== 'init';
-    if (operation === 'abort' || isConnect) return undefined;
+    const isOrdinaryConnect = operation === 'init' && error.table?.operation !== 'init';
+    if (operation === 'abort' || isOrdinaryConnect) return undefined;
 
     // A new producer is the same value as the old one if the same line has created both.
     const isNew = this.#isSecondCall ? (state.marks & IS_RENEWED) !== 0 : has(error, Status.Replaced);
@@ -143,6 +146,7 @@ export class ProducerUses {
       if (kind) this.#add(state, error, kind, event.site);
     }
 
+    // `interpreter.previous` is set only in a second call, and has the errors of the first.
     const caught = this.interpreter.previous ?? state.errors.filter((error) => has(error, Status.Caught));
     for (const error of caught) {
       if (completesRecovery(event, error)) this.#add(state, error, 'completes', event.site);
@@ -154,16 +158,17 @@ export class ProducerUses {
   };
 
   /** Notes an exit or a replacement, if the path's only error may be the refusal of a closed producer. */
-  #noteRecovery({ errors: [error, secondError] }: State): void {
+  #noteRecoveryFromRefusal({ errors: [error, secondError] }: State): void {
     if (error && !secondError && mayBeRefusal(error))
       this.#recoveredFromRefusal.add(producerKeyOf(error.producer));
   }
 
   readonly #noteExit = (exit: Exit): void => {
     const { state, kind } = exit;
-    const [first, second] = state.errors;
-    if (kind === 'exit') this.#noteRecovery(state);
-    if (first && !second && isGivingUp(exit, first)) this.#add(state, first, 'completes', exit.site);
+    const [firstError, second] = state.errors;
+    if (kind === 'exit') this.#noteRecoveryFromRefusal(state);
+    if (firstError && !second && isGivingUp(exit, firstError))
+      this.#add(state, firstError, 'completes', exit.site);
 
     const isStopped = kind === 'exit' || (state.marks & STOPPED) !== 0;
     for (const error of this.#errorsOf(state)) {
@@ -192,6 +197,7 @@ export class ProducerUses {
     // A method such as `controller.abort()` or `breaker.open()` may change its object.
     calledUnknown: (callee, call) => {
       if (mayReact(this.interpreter, call) && !isOnRequest(callee)) {
+        // A plain function has no receiver, so the function itself stands for the state that it may change.
         this.#noteSharedWrite(call.state, call.receiver.kind === 'constant' ? callee : call.receiver);
       }
     },
@@ -215,21 +221,22 @@ export class ProducerUses {
       for (const error of this.#errorsOf(state)) {
         this.#add(state, error, 'replaces', site);
       }
-      this.#noteRecovery(state);
+      this.#noteRecoveryFromRefusal(state);
     },
     created: ({ state, created, site }) => {
-      // The same line has created the failed producer, so the analysis cannot tell the two apart.
+      // A new producer from the line that created the failed one has the same value, so no later operation
+      // would show the replacement. Record it here.
       for (const error of state.errors) {
         if (error.producer === created) this.#add(state, error, 'completes', site);
       }
-      if (this.#isSecondCall && this.#previous.some(({ producer }) => producer === created)) {
+      if (this.#isSecondCall && this.#errorsOfFirstCall.some(({ producer }) => producer === created)) {
         state.marks |= IS_RENEWED;
       }
     },
     called: (call) => {
       const { name, producer, invocation } = call;
       if (!this.#isSecondCall || name !== 'connect') return;
-      for (const error of this.#previous) {
+      for (const error of this.#errorsOfFirstCall) {
         if (error.producer !== producer) continue;
         if (isRenewalByOwner(call)) invocation.state.marks |= IS_RENEWED;
         else this.#add(invocation.state, error, 'reconnects', invocation.site);
@@ -238,7 +245,7 @@ export class ProducerUses {
     operation: this.#noteOperation,
     nextCall: this.#noteOperation,
     callingAgain: (errors) => {
-      this.#previous = errors;
+      this.#errorsOfFirstCall = errors;
     },
     exit: this.#noteExit,
   } satisfies Observer;

@@ -23,15 +23,15 @@ export class Reconnects {
    * The calls of `connect()` that are reached from the top level, a route or the like. The paths from there
    * show whether a second call follows, so nothing has to be assumed.
    */
-  readonly #reached = new Set<Location>();
+  readonly #connectsWithKnownCallers = new Set<Location>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
   readonly called = ({ name, client, producer, invocation: { site, state } }: ClientCall): void => {
     // The other clients either refuse a second connect even after a success, or are renewed by it.
     if (name !== 'connect' || profileOf(client).behaviour.initialisedBy !== 'begin') return;
-    if (this.interpreter.entry?.kind !== 'exported') this.#reached.add(site.at);
-    if (this.#reached.has(site.at) || !state.isOnSuccessPath) return;
+    if (this.interpreter.entry?.kind !== 'exported') this.#connectsWithKnownCallers.add(site.at);
+    if (this.#connectsWithKnownCallers.has(site.at) || !state.isOnSuccessPath) return;
 
     const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
     const entry = entrySiteOf(site);

@@ -43,6 +43,7 @@ export const recoveringTaskCallerIn = oncePer((module: IrModule): IrFunction | u
   const getsError = (fn: IrFunction): boolean =>
     listening.some(({ at }) => contains(at, fn.at)) ||
     additions.some((call) => call.isAwaited && allInstructionsOf(fn).includes(call));
+  // A function that adds a task is no recovery, even if its name is in both sets.
   const recovers = (fn: IrFunction): boolean =>
     instructionsOf([fn], 'call')
       .map(calleeNameOf)

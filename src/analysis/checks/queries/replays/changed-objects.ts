@@ -24,19 +24,19 @@ import { operandsOf } from './unknown-results.js';
 export const wholeObjectsIn = (interpreter: Interpreter, values: Iterable<Value>): Set<Value> =>
   reachableFrom([...values], (part) => {
     if (part.kind !== 'term' || ['field', 'function', 'parameter', 'this'].includes(part.op)) return [];
-    // What was serialised only before the failure stays as it was.
+    // `false` means that no path with an error has computed this result again, so a change cannot affect it.
     return recomputationsOf(interpreter).get(part) === false
       ? []
       : [...part.args, ...operandsOf(interpreter, part)];
   });
 
-/** `(job.attempts ?? 0) + 1` counts, as `job.attempts++` does. */
+/** Whether a value adds or subtracts 1, as `(job.attempts ?? 0) + 1` does. */
 const isCount = (value: Value): boolean =>
   value.kind === 'term' &&
   (value.op === '+' || nameIn(value, 'operator') === '-') &&
   value.args.some((arg) => arg.kind === 'constant' && arg.value === 1);
 
-/** A new count of attempts, timestamp or producer does not make another record. */
+/** Whether a field has changed. Delivery fields, counts, times, joined values and clients do not count. */
 const hasNewContent = (before: HeapObject | undefined, now: HeapObject): boolean =>
   [...now.fields].some(
     ([name, value]) =>
@@ -84,12 +84,12 @@ const constantsIn = (values: readonly Value[]): number[] =>
 export class UnknownChanges {
   /** The arguments of each call on the paths without a failure. Repeating such a call changes nothing. */
   readonly #onSuccessPath = new Map<Location, Set<string>>();
-  /** `job` in `job.fail()` and in `job.errors.push(text)`. */
-  readonly #likely = new Map<Site, Set<Value>>();
-  /** `job` in `job.fail()`, which may assign any of its fields. */
+  /** The objects that a call probably changes: `job` in `job.fail()` and in `job.errors.push(text)`. */
+  readonly #likelyChanged = new Map<Site, Set<Value>>();
+  /** The direct receivers of calls: `job.fail()` may assign any field of `job`. */
   readonly #receivers = new Map<Site, Set<Value>>();
-  /** `job` in `set(job, 'status', 'failed')`, which looks like `audit(job)`. */
-  readonly #possible = new Map<Site, Set<Value>>();
+  /** The first arguments of calls. `set(job, 'status', 'failed')` cannot be told from `audit(job)`. */
+  readonly #possiblyChanged = new Map<Site, Set<Value>>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
@@ -108,21 +108,21 @@ export class UnknownChanges {
     if (!code?.isDiscarded) return;
     if (state.errors.length > 0 && callee.kind === 'closure' && hasWrites(interpreter, callee)) {
       const objects = args.filter(({ kind }) => kind === 'object');
-      this.#add(this.#likely, state, objects);
+      this.#add(this.#likelyChanged, state, objects);
     }
 
     const key = constantsIn(args.map((arg) => structuralValueOf(interpreter.values, state, arg, 1))).join();
     if (state.isOnSuccessPath) addTo(this.#onSuccessPath, site.at, key);
     if (this.#onSuccessPath.get(site.at)?.has(key)) return;
 
-    this.#add(this.#likely, state, ownersOf(receiver));
+    this.#add(this.#likelyChanged, state, ownersOf(receiver));
     this.#add(this.#receivers, state, [untyped(receiver)]);
-    this.#add(this.#possible, state, args.slice(0, 1));
+    this.#add(this.#possiblyChanged, state, args.slice(0, 1));
   };
 
   /** Whether one of the objects has probably been changed since an error origin. */
   areLikely({ site }: ErrorOrigin, objects: ReadonlySet<Value>): boolean {
-    return [...(this.#likely.get(site) ?? [])].some((object) => objects.has(object));
+    return [...(this.#likelyChanged.get(site) ?? [])].some((object) => objects.has(object));
   }
 
   /** Whether a value is a field of an object that has had a method called since an error origin. */
@@ -134,6 +134,6 @@ export class UnknownChanges {
 
   /** Whether one of the objects has been the first argument of an unknown call since an error origin. */
   arePossible({ site }: ErrorOrigin, objects: ReadonlySet<Value>): boolean {
-    return [...(this.#possible.get(site) ?? [])].some((object) => objects.has(object));
+    return [...(this.#possiblyChanged.get(site) ?? [])].some((object) => objects.has(object));
   }
 }

@@ -18,7 +18,7 @@ import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { sourcesOf } from './record-sources.js';
 import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
 
-/** A `new Promise` is an object of the program. The promise of an unknown call is not. */
+/** Whether a result comes from an awaited `new Promise`, which unlike an unknown promise is a heap object. */
 const awaitsNewPromise = (interpreter: Interpreter, result: Term): boolean =>
   interpreter.awaited.get(result)?.kind === 'object';
 
@@ -87,6 +87,7 @@ export class DuplicateGuards {
   readonly tookSide: NonNullable<Observer['tookSide']> = ({ errors, facts }, test, _side, _code, site) => {
     const { interpreter } = this;
     for (const error of errors.filter(({ table }) => table?.operation === 'commit')) {
+      // The path's fact for this test has the condition without any `!` around it.
       const withoutNegations = facts.findLast((fact) => fact.site === site)?.term ?? test;
       const askedAbout = valuesAskedAbout(interpreter, withoutNegations, error);
       if (askedAbout.length === 0) continue;

@@ -54,7 +54,7 @@ export const isElement = (value: Value): boolean =>
 /** Whether the path has obtained a value since the error, so that the first call may have had another. */
 function isReadAnew({ interpreter }: OperationEvent, error: ErrorRecord, source: Term): boolean {
   if (source.op === 'taken' || source.op === 'consumed') return wasInvalidated(error, source);
-  // The summary of a deep term keeps only the operator of a fresh term.
+  // A `deep` term stands for one that is nested too deeply, and is named after that one's operator.
   if (source.op === 'deep') return source.name !== 'element' && wasInvalidated(error, source);
   if (source.op !== 'await' && source.op !== 'call') return false;
   const name = calleePathOf(interpreter, source).at(-1) ?? '';
@@ -68,7 +68,7 @@ function hasNewSource(
   call: Frame,
   computed: readonly Term[],
 ): boolean {
-  // `items[cursor.position++]`
+  // A counter that outlives the call selects a new element each time, as in `items[cursor.position++]`.
   const isKeptPosition = (freshTerm: Term): boolean =>
     freshTerm.op === 'counter' &&
     [...call.inherited.values()].some((object) => contentsOf(object).includes(freshTerm));
@@ -100,7 +100,7 @@ export function isMadeFrom(
     interpreter.shared.has(value) ||
     state.get(value)?.isOpen === true ||
     hasFlag(value, Flag.Shared);
-  // `queue.shift()`
+  // The records come from a list that outlives the call, and `queue.shift()` or the like has changed it.
   const isDrained = ({ op, args: [list] }: Term): boolean =>
     op === 'removed' &&
     list !== undefined &&
@@ -109,26 +109,29 @@ export function isMadeFrom(
     ownersOf(list).some(outlivesCall);
   if (error.invalidated.some(isDrained)) return false;
 
+  // The records contain an input, other than a library that both calls use.
   if (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined)) return true;
-  // A join keeps only those sources that can change. If it has none, the inputs are what remains.
+  // A joined or summarised term hides its sources, except those that can change. If none of those is shared,
+  // the records are taken to come from the inputs.
   const hasJoin = computed.some(({ op }) => op === 'join' || op === 'deep');
   return data.size > 0 && hasJoin && !sources.some((source) => hasFlag(source, Flag.Shared));
 }
 
 /**
  * Whether records that look the same have been fetched again: by a call such as `readFileSync(path)`, or by
- * an `await` in another attempt of a retry library. The latter does not count if it only adds to an argument.
+ * an `await` in another attempt of a retry library. Such an `await` does not count if the records also hold a
+ * whole parameter, as in `{ order, token: await getToken() }`.
  */
 export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boolean {
   const { interpreter } = event;
   const body = bodyOf(interpreter.values, event);
   const parts = partsOf(body);
-  const addsToArgument =
+  const holdsWholeParameter =
     [...wholeObjectsIn(interpreter, [body])].some(
       (part) => nameIn(part, 'parameter') !== undefined && parts.includes(part),
     ) &&
     !parts.some((part) => isElement(part) && ownersOf(part).some((owner) => interpreter.awaited.has(owner)));
-  const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at) && !addsToArgument;
+  const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at) && !holdsWholeParameter;
 
   return sourcesOf(event, body).some((source) => {
     if (source.kind === 'term' && source.op === 'await')

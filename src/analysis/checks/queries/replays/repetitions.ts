@@ -79,7 +79,10 @@ function sendsSameInputs(
   return !hasChanged(state, commit.heap, wholeObjectsIn(interpreter, inputs.data));
 }
 
-/** Whether two calls differ as `move(job, 'done')` and `move(job, 'failed')` do. Their callees may not. */
+/**
+ * Whether two calls differ in a string argument, as `move(job, 'done')` and `move(job, 'failed')` do. They
+ * are then different work, even if the functions that they call get equal arguments.
+ */
 const hasOtherLiteralArguments = (first: Frame, second: Frame): boolean =>
   first.parameters.some(
     (value, index) => constantTextOf(value) !== undefined && value !== second.parameters[index],
@@ -165,7 +168,8 @@ export class Repetitions {
     { heap, begin }: Commit,
   ): boolean {
     const { interpreter, state, payload = interpreter.values.undefined } = event;
-    // If the path assumes that `JSON.stringify(job)` is null, only the call's arguments still have that term.
+    // Search the arguments of the calls since the failure too. On a path that assumes `JSON.stringify(job)`
+    // to be null, the payload has lost that term, but the arguments still have it.
     const serialised = stackOf(event.invocation.frame)
       .filter(({ errors }) => errors.length > 0)
       .flatMap(({ args }) => args)
@@ -230,7 +234,7 @@ export class Repetitions {
 
   /**
    * Whether an error origin has passed an undecided test that may detect the failure. A test inside the
-   * repeated function does not if it is undecided without a failure too, as that of a batch's size is.
+   * repeated function is harmless if a success passes it undecided too, like `if (batch.length > 0)`.
    */
   #mayDependOnFailure({ doubt, site }: ErrorOrigin, atCall: ErrorRecord, calls: readonly Site[]): boolean {
     const mayBeHarmless = PUBLISHER_DOUBTS | DoubtReason.Progress | DoubtReason.Escape;

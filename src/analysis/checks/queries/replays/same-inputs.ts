@@ -53,9 +53,7 @@ function isSymbol(term: Term): boolean {
   return args.length === 0 ? op !== 'volatile' && op !== 'function' : op === 'join' || op === 'deep';
 }
 
-/**
- * A term's name. The structural value of a closure is named after its place, for which this gives its code.
- */
+/** The name of a term. A `function` term is named `file:offset`, and for it this returns the code there. */
 function nameOrCodeOf(interpreter: Interpreter, { op, name }: Term): string {
   const module =
     op === 'function' ? interpreter.project.moduleOf(name.slice(0, name.lastIndexOf(':'))) : undefined;
@@ -86,6 +84,7 @@ class Comparison implements Inputs {
     a: Value = this.interpreter.values.undefined,
     b: Value = this.interpreter.values.undefined,
   ): boolean {
+    // A pair that is met again is part of a cycle, or has already been found equal.
     const pair = `${a.id} ${b.id}`;
     if (this.#visited.has(pair)) return true;
     this.#visited.add(pair);
@@ -101,13 +100,15 @@ class Comparison implements Inputs {
 
   /** Compares constants and terms, and records a term as data or as a counter. */
   #areSameData(a: Value, b: Value): boolean {
-    // Another producer does not change the input, but a value that is derived from an error does.
+    // A value that is derived from an error changes the input.
     if (a.taint !== 0 || b.taint !== 0) return false;
+    // Another producer or function does not.
     if ([a, b].some((value) => value.kind === 'term' && isClientOrFunction(value))) return true;
     if (b.kind !== 'term') return a === b;
 
     const isTimestamp = hasFlag(b, Flag.Volatile) && b.freshTerms.length === 0;
     if (a.kind === 'term' && this.#areComputedAlike(a, b) && (isTimestamp || !isInvalidated(b, this.error))) {
+      // A bare `Date.now()` is not data that the records could be recognised by.
       if (!isTimestamp || b.args.length > 0) this.data.add(untyped(b));
       return true;
     }
@@ -141,9 +142,9 @@ class Comparison implements Inputs {
     const before = capturedBy(a, this.first);
     const now = capturedBy(b, this.second);
     return [...a.fn.captures].every(({ writeCount }, index) => {
-      // `lastError`, and the variables of a retry library, belong to the attempt.
-      const isOfAttempt = writeCount > 1 && (isModelCode(a.fn.at) || (now[index]?.taint ?? 0) !== 0);
-      return isOfAttempt || this.#areSame(before[index], now[index]);
+      // A reassigned variable that holds an error (`lastError`), or is a retry library's, is no input.
+      const isRetryBookkeeping = writeCount > 1 && (isModelCode(a.fn.at) || (now[index]?.taint ?? 0) !== 0);
+      return isRetryBookkeeping || this.#areSame(before[index], now[index]);
     });
   }
 

@@ -16,7 +16,7 @@ import { constantKeyOf, type Node } from '../../../project/references.js';
 function callOf(interpreter: Interpreter, value: Value): readonly Value[] {
   const call = untyped(interpreter.awaited.get(value) ?? value);
   if (call.kind !== 'term' || call.op !== 'call') return [];
-  // A result that may differ each time wraps the call, together with its site.
+  // A result that may differ each time is a second `call` term: it has a site, and the real call as argument.
   return call.site && call.args[0] ? callOf(interpreter, call.args[0]) : call.args;
 }
 
@@ -68,6 +68,7 @@ function mayUseState(interpreter: Interpreter, { code, sources }: Node): boolean
     const isOuter = owner?.op === 'import' || (owner?.op === 'read' && owner.variable.depth === 0);
     return isOuter && !/^[A-Z]/.test(constantKeyOf(code.key) ?? '');
   }
+  // A `step` is an update such as `x++` or `x += by`.
   if (code.op !== 'call') return code.op === 'step';
   const name = code.path.at(-1) ?? '';
   return !(
@@ -79,7 +80,7 @@ function mayUseState(interpreter: Interpreter, { code, sources }: Node): boolean
   );
 }
 
-/** Whether the callee is named like a query, unless its body only computes a value from its arguments. */
+/** Whether a value comes from a call that is named like a query, and whose body is unknown or uses state. */
 export function isFetched(interpreter: Interpreter, value: Value): boolean {
   const [callee] = callOf(interpreter, value);
   if (!callee || !looksLikeFetching(calleePathOf(interpreter, value).at(-1) ?? '')) return false;
