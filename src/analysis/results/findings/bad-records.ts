@@ -22,7 +22,7 @@ function codeGuardedBy(handler: TSESTree.Node): TSESTree.Node | undefined {
   return call?.type === T.CallExpression ? calledMethod(call)?.receiver : undefined;
 }
 
-/** Whether a node belongs to a `try` statement inside `code` whose own handler does not end by throwing. */
+/** Whether a node is in a `catch` within `code`, or in a `try` there whose `catch` ends without a throw. */
 function isHandledWithin(code: TSESTree.Node, node: TSESTree.Node): boolean {
   const innerCatch = enclosingCatch(node);
   if (innerCatch && contains(code, innerCatch)) return true;

@@ -19,7 +19,7 @@ function creationOf(producer: Value): Site | undefined {
   return undefined;
 }
 
-/** Whether a value is a parameter or an import, or a member of one. */
+/** Whether a value is a parameter, an import, or a field of some unknown object. */
 function isReceived(value: Value): boolean {
   const source = untyped(value);
   if (source.kind !== 'term') return false;
@@ -41,6 +41,6 @@ export function createsProducer({ operations, intended, project }: Run, call: Si
   const creation = creationOf(producer);
   if (creation) return creation.at.file === project.linted.file;
 
-  // A client that is known only by its methods has no creation that the analysis could have seen.
+  // For a client that is known only by its methods, the creation cannot be recognised, so guess from names.
   return !isReceived(producer) && seemsToCreateProducer(project.linted);
 }
