@@ -93,6 +93,7 @@ export function chooseClient(
   const [original] = PACKAGES[client];
   if (original === undefined) return { client };
 
+  // The project may have this API through another client's package, as rdkafka's through Confluent's.
   const { alsoExportedBy } = profileOf(client);
   const usable = [...PACKAGES[client], ...(alsoExportedBy ? withForks(profileOf(alsoExportedBy).label) : [])];
   const installed = usable.find((name) => packages.includes(name)) ?? original;

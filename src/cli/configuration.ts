@@ -35,7 +35,7 @@ export interface ConfigurationOptions {
    * is ignored.
    */
   readonly needsRules?: boolean;
-  /** The ESLint configuration may be in a subfolder only, as it may with `needsRules`. */
+  /** Use ESLint even if only a subfolder has a configuration. The default is `needsRules`. */
   readonly mayBeNested?: boolean;
   /** The plugin's other prefixes in an ESLint configuration that is not loaded. */
   readonly aliases?: readonly string[] | undefined;
@@ -152,13 +152,13 @@ async function projectESLint({
   // Before version 10, ESLint also has a class for .eslintrc.
   const loadESLint: (options: { useFlatConfig: true }) => Promise<typeof ESLint> = installed.loadESLint;
   const FlatESLint = await loadESLint({ useFlatConfig: true });
-  // The defaults match files that ESLint itself would pass over. Since version 10, it finds a configuration
-  // beside each file.
+  // The defaults match files that ESLint itself would pass over.
   const eslint = new FlatESLint({
     cwd,
     overrideConfigFile: config,
     baseConfig: needsRules ? [] : [SCRIPTS, TYPESCRIPT],
   });
+  // Since version 10, ESLint finds a configuration beside each file, so the working directory may have none.
   return config !== undefined || mayBeNested || (await eslint.findConfigFile())
     ? { eslint, Linter: installed.Linter }
     : undefined;
@@ -178,11 +178,11 @@ function fileConfigOf(
   const registered = Object.keys(plugins).filter((name) => plugins[name]?.meta?.name === manifest.name);
   const prefixes = registered.length > 0 ? registered : [NAMESPACE, ...aliases];
 
-  // In a calculated configuration, each entry is an array that starts with a number. If a rule is on under
-  // two prefixes, an error wins.
+  // In a calculated configuration, each entry is `[level, ...options]`: 0 is off, 1 warn and 2 error.
   const named = Object.entries(rules as Record<string, [number, ...unknown[]]>).filter(([id]) =>
     isOwnId({ prefixes }, id),
   );
+  // If a rule is on under two prefixes, the error is sorted last, and so wins in the maps below.
   const enabled = named.filter(([, [level]]) => level > 0).sort(([, [a]], [, [b]]) => a - b);
   const severities = enabled.map(([id, [level]]) => [nameInId(id), level === 1 ? 'warn' : 'error'] as const);
   const ids = new Map(enabled.map(([id]) => [nameInId(id), id]));
@@ -234,9 +234,10 @@ async function configAsJavaScript(
 ): Promise<FileConfig | undefined> {
   const asTypeScript = await configOf(file);
   if (!asTypeScript) return undefined;
-  // An entry without `files` applies to any name. If it skips this one, that is due to its `ignores`.
+  // Tells an ignored file from an unmatched one. If a made-up name beside it gets the rules, they come from
+  // an entry without `files`, so only that entry's `ignores` can have excluded this file.
   if (!hasRules(asTypeScript) && hasRules(await configOf(`${file}.cts`))) return undefined;
-  // A project that compiles in place ignores `**/*.js`.
+  // The JavaScript name may be ignored, as in a project that compiles in place.
   return (await configOf(file.replace(/tsx?$/, 'js'))) ?? asTypeScript;
 }
 

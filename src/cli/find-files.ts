@@ -45,11 +45,13 @@ function distinct(paths: readonly string[]): string[] {
 function globOf(pattern: string, cwd: string): { folder: string; glob: Minimatch } {
   const { root } = parse(pattern);
   const parts = withForwardSlashes(pattern.slice(root.length)).split('/');
-  const first = parts.findIndex((_, index) => !statOf(resolve(cwd, root, ...parts.slice(0, index + 1))));
-  const fixed = first < 0 ? parts.length - 1 : first;
+  const firstMissing = parts.findIndex(
+    (_, index) => !statOf(resolve(cwd, root, ...parts.slice(0, index + 1))),
+  );
+  const folderDepth = firstMissing < 0 ? parts.length - 1 : firstMissing;
   return {
-    folder: argumentPathOf(resolve(cwd, root, ...parts.slice(0, fixed)), cwd),
-    glob: new Minimatch(parts.slice(fixed).join('/'), { dot: true, nonegate: true, nocomment: true }),
+    folder: argumentPathOf(resolve(cwd, root, ...parts.slice(0, folderDepth)), cwd),
+    glob: new Minimatch(parts.slice(folderDepth).join('/'), { dot: true, nonegate: true, nocomment: true }),
   };
 }
 
@@ -105,7 +107,7 @@ export function findFiles(
     }
     const { folder, glob } = stats ? { folder: path, glob: undefined } : globOf(argument, cwd);
     const isWanted: IsWanted = (entry, isFolder) =>
-      glob?.match(relativePath(entry, folder), isFolder) ?? true;
+      !glob || glob.match(relativePath(entry, folder), isFolder);
     const errorsBefore = errors.length;
     const files = statOf(folder)?.isDirectory() ? filesIn(folder, isWanted) : [];
     if (!mayBeEmpty && files.length === 0 && errors.length === errorsBefore) {

@@ -15,6 +15,7 @@ function ignoredByGit(folder: string): Set<string> | undefined {
 
 /** What is ignored in a folder. `outer` is what is ignored in its parent, if the search comes from there. */
 export function ignoredIn(folder: string, cwd: string, outer?: Ignored): Ignored {
+  // Inside the same repository, git's list covers the subfolders too. Patterns gain this folder's own.
   if (outer && !existsSync(join(folder, '.git'))) {
     return outer instanceof Set ? outer : listsFor(folder, outer);
   }

@@ -23,6 +23,8 @@ calls, commits or aborts, and replaces the producer after a failure.
 
 ${moduleOptionsHelp(PACKAGED_CLIENTS)}`;
 
+const VERSION_PLACEHOLDER = '0.0.0-source';
+
 export function runnerCommand(args: readonly string[], io: Io): number {
   const { values, positionals } = parsed(args, MODULE_OPTIONS, RUNNER_HELP);
   if (positionals[0] !== undefined) {
@@ -31,7 +33,9 @@ export function runnerCommand(args: readonly string[], io: Io): number {
     );
   }
   const choice = chooseModule(values, PACKAGED_CLIENTS, io.cwd);
-  io.stdout.write(moduleText(`runners/${choice.client}`, choice).replace('0.0.0-source', manifest.version));
+  io.stdout.write(
+    moduleText(`runners/${choice.client}`, choice).replace(VERSION_PLACEHOLDER, manifest.version),
+  );
   writeCaveats(choice, io);
   return 0;
 }

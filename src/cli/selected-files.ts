@@ -43,6 +43,7 @@ export async function* selectedFiles(
   const { files, named, components, errors } = findFiles(paths, configuration.cwd, excluded);
   yield* errors;
   for (const path of components) onComponent?.(path);
+  // If a configuration that the user has not asked for ignores every file, the defaults apply instead.
   const wantsAll = configuration.isOptional && (await ignoresAll(files, configuration));
   let ignored = 0;
   for (const [index, path] of files.entries()) {

@@ -176,6 +176,7 @@ function lintWith(
   const linter = new file.configuration.Linter({ configType: 'flat', cwd: contextOf(file).cwd });
   const { messages, fixed, output } = linter.verifyAndFix(
     file.text,
+    // By default, ESLint would skip a file in node_modules even if the user names it.
     [{ ignores: ['!**/node_modules/'] }, config],
     // ESLint's declarations lack the predicate that its `fix` option takes.
     { filename: file.path, fix: (fixes !== undefined && isFixed) as boolean },
@@ -207,7 +208,8 @@ export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile |
   try {
     const first = lintWith(languageOptions, file, ruleSet);
     if (!('failure' in first)) return first;
-    // The project's parser may refuse a file that `check` reads, such as one that its tsconfig leaves out.
+    // Try a second parser for JavaScript, or if the configuration was not asked for: the project's parser may
+    // refuse a file that `check` reads, such as one that its tsconfig leaves out.
     if (!/\.[cm]?jsx?$/.test(file.path) && !file.configuration.isOptional) return first;
     // TypeScript's parser also takes JavaScript that is not a standard module: sloppy scripts, decorators and
     // type annotations.

@@ -45,8 +45,8 @@ export function taxonomyCommand(args: readonly string[], io: Io): number {
     io.stdout.write(values.json ? jsonText(rows.map((row) => rowData(row))) : tableText(width, paint));
     return 0;
   }
-  const called = rowsCalled(asked);
-  const ids = [...new Set(called.map((match) => match.row))];
+  const matches = rowsCalled(asked);
+  const ids = [...new Set(matches.map((match) => match.row))];
   if (ids.length === 0) {
     const close = closeNames(asked, knownNames());
     throw new UsageError(
@@ -55,7 +55,7 @@ export function taxonomyCommand(args: readonly string[], io: Io): number {
   }
   if (values.json) io.stdout.write(jsonText(ids.map((id) => rowData(rowOf(id)))));
   else if (ids.length === 1) for (const id of ids) io.stdout.write(rowText(rowOf(id), width, paint));
-  else io.stdout.write(severalText(asked, ids, called, width, paint));
+  else io.stdout.write(severalText(asked, ids, matches, width, paint));
   return 0;
 }
 
@@ -101,8 +101,8 @@ function tableText(width: number, paint: Paint): string {
     for (const row of rows) {
       const found = categoriesOf(row).find((entry) => entry.category === category);
       if (!found) continue;
-      const isAll = categoriesOf(row).length === 1;
-      const after = isAll ? '' : `, after ${found.operations.join(', ')}`;
+      const isOnlyCategory = categoriesOf(row).length === 1;
+      const after = isOnlyCategory ? '' : `, after ${found.operations.join(', ')}`;
       out.push(...wrapped(`${row.id} (${protocolOf(row)})${after}`, width - 6).map(hanging));
     }
     out.push('');
@@ -126,6 +126,7 @@ function codeText(code: string | number | boolean, client: ClientId): string {
 /** An error as a program sees it: `KafkaJSProtocolError { type: 'REQUEST_TIMED_OUT', code: 7 }`. */
 function layerText({ classes, fields }: ErrorLayer, client: ClientId): string {
   const [nearest = 'Error'] = classes;
+  // Leave out the flags that are false, and a `name` that repeats the class.
   const shown = Object.entries(fields).filter(
     ([name, value]) => value !== false && !(name === 'name' && value === nearest),
   );
@@ -215,9 +216,9 @@ function rowText(row: Row, width: number, paint: Paint): string {
   for (const { id, label } of profiles)
     out.push(paint('strong', label), ...clientLines(row, id, width, paint));
 
-  const before = [...new Set(Object.values(row.before).filter((earlier) => earlier !== null))];
-  if (before.length > 0 || row.comment !== null) out.push('');
-  if (before.length > 0) item('before', before.join('; '));
+  const beforeKip = [...new Set(Object.values(row.before).filter((earlier) => earlier !== null))];
+  if (beforeKip.length > 0 || row.comment !== null) out.push('');
+  if (beforeKip.length > 0) item('before', beforeKip.join('; '));
   if (row.comment !== null) item('note', row.comment);
   for (const issue of knownIssues) {
     const namesError = issue.seenBy.some(
@@ -229,6 +230,7 @@ function rowText(row: Row, width: number, paint: Paint): string {
   return `${out.join('\n')}\n`;
 }
 
+/** The list of the errors that one name or code matches. `match.as` is a client's id, or the kind of name. */
 function severalText(
   asked: string,
   ids: readonly RowId[],

@@ -36,7 +36,7 @@ export interface BaselineOptions {
   readonly recorded: readonly string[];
   /** Whether to lower the counts that are too high. */
   readonly prunes: boolean;
-  /** Whether the run has ESLint's own rules and settings. */
+  /** `--preset eslint`: the run has the same rules and settings as the project's ESLint. */
   readonly isESLint: boolean;
   /** The absolute paths that the arguments name. A missing file counts as deleted only inside of them. */
   readonly folders: readonly string[];
@@ -44,7 +44,7 @@ export interface BaselineOptions {
   readonly severities: Severities;
   /** The command lines of this run and of ESLint, to which `--prune-suppressions` can be added. */
   readonly commands: { readonly check: string; readonly eslint: string };
-  /** Why some changes must not be written. */
+  /** The reason why the changed counts must not be written, if there is one. */
   readonly conflictOf: (changes: readonly CountChange[]) => string | undefined;
 }
 
@@ -68,10 +68,8 @@ function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options:
   const checked = run.checked.get(file);
   // A deleted file has no configuration, so it takes the prefixes of another file.
   const [other] = run.checked.values();
-  const {
-    ruleIds = { ...(other?.ruleIds ?? DEFAULT_RULE_IDS), enabled: [] },
-    severities = options.severities,
-  } = checked ?? {};
+  const ruleIds = checked?.ruleIds ?? { ...(other?.ruleIds ?? DEFAULT_RULE_IDS), enabled: [] };
+  const severities = checked?.severities ?? options.severities;
   const allowed = allowedIn(baseline, file, ruleIds);
   const found = run.result.reports.filter((report) => report.file === file && report.severity === 'error');
   const withRecordedRules =
@@ -93,8 +91,8 @@ function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options:
 }
 
 /**
- * A run can tell nothing of a file that exists but was not checked, or that is missing outside of its paths,
- * as in a sparse checkout.
+ * The tallies of the files that were checked or deleted. A file that is missing outside of the run's paths
+ * does not count as deleted, because the checkout may be sparse.
  */
 function talliesOf(run: CheckRun, baseline: BaselineFile, options: BaselineOptions): Tally[] {
   const isDeleted = (path: string): boolean =>
@@ -120,7 +118,8 @@ function updateBaseline(
   { recorded, prunes, conflictOf }: BaselineOptions,
 ): { entries: Entries; failures: string[] } {
   const entries = new Map(baseline.entries);
-  if (recorded.length === 0 && (!prunes || baseline.text === undefined)) return { entries, failures: [] };
+  const hasFileToPrune = prunes && baseline.text !== undefined;
+  if (recorded.length === 0 && !hasFileToPrune) return { entries, failures: [] };
   const changes: CountChange[] = [];
   for (const tally of tallies) {
     const { file, rule, ruleId, isDeleted, isErrorRule } = tally;
@@ -156,9 +155,10 @@ function requiredPruneCommand(
   { fixed }: CheckResult,
   { isESLint, commands }: BaselineOptions,
 ): string | undefined {
+  // Only `--preset eslint` shows what ESLint will count, and ESLint does not lint a deleted file.
   if (!isESLint || isDeleted) return undefined;
   if (!isErrorRule) return `${commands.eslint} --prune-suppressions`;
-  // A hook reverts the fixes of a run that fails, after which there is nothing to prune.
+  // A commit hook reverts the fixes of a run that fails, so the command must apply them again.
   const fixes = fixed.length > 0 ? ['--dependents', '--fix', ...fixed.map(quoted)] : [];
   return [commands.check, '--prune-suppressions', ...fixes].join(' ');
 }
@@ -176,6 +176,7 @@ export function applyBaseline(run: CheckRun, baseline: BaselineFile, options: Ba
   for (const tally of tallies) {
     const { file, rule, errors, isErrorRule, countInUse } = tally;
     const allowed = allowedFor(tally);
+    // A rule that is no error in this run may still be one in ESLint, unless the run has ESLint's rules.
     if (allowed === undefined || (!isErrorRule && !options.isESLint)) continue;
     const counts = `${rule} has ${counted(errors.length, 'error')}, and ${baseline.location} allows ${allowed}.`;
     if (isExceeded(tally, allowed)) {

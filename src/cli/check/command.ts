@@ -129,13 +129,13 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
 
   const progress = progressOn(io);
   const check = (): Promise<CheckRun> => checkFiles(options, configuration, progress).finally(progress.clear);
-  // A commit hook passes --dependents. It cannot commit a pruned suppressions file, so it must not free an
-  // entry.
+  // A commit hook passes --dependents. It cannot commit a pruned suppressions file, so its fixes must leave
+  // the recorded errors alone.
   const isHook = values.dependents && !values['prune-suppressions'] && recorded.length === 0;
-  const kept = isHook ? baseline : undefined;
+  const baselineToKeep = isHook ? baseline : undefined;
   const run =
     values.fix || values.diff
-      ? await fixFiles(check, options, values.diff, kept)
+      ? await fixFiles(check, options, values.diff, baselineToKeep)
       : { ...(await check()), changes: [] };
 
   const hasSettings = (values.settings ?? values.config) !== undefined;
@@ -146,6 +146,7 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
     folders: options.paths.map((path) => argumentPathOf(path, io.cwd)),
     severities: options.severitiesIn(),
     commands: commandLinesOf(values, io),
+    // A suppressions file at another location is taken not to be the one that ESLint reads.
     conflictOf: (changes) =>
       eslint && location === undefined
         ? baselineConflict(changes, eslint, { invocation: io.invocation, args, hasSettings })

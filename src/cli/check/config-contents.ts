@@ -31,7 +31,7 @@ export interface ConfigContents {
   readonly aliases: readonly string[];
   readonly presets: readonly PresetUse[];
   readonly rules: readonly RuleEntry[];
-  /** Whether it has a setting that can change a report. The fingerprint cannot. */
+  /** Whether it has a setting that can change a report, which is any setting but `fingerprint`. */
   readonly hasSettings: boolean;
 }
 
@@ -92,6 +92,7 @@ function severityOf(entry: TSESTree.Node): RuleEntry['severity'] {
   return level === 'warn' || level === '1' ? 'warn' : 'off';
 }
 
+/** Whether a property is an entry of `plugins: { … }`. Its grandparent is then the `plugins` property. */
 const isInPlugins = ({ ancestors }: ConfigNode): boolean => propertyNameOf(ancestors.at(-2)) === 'plugins';
 
 const hasOnlyFingerprint = (settings: TSESTree.Node): boolean =>

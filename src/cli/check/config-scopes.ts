@@ -14,7 +14,7 @@ function globsIn(node: TSESTree.Node): string[] | undefined {
 const matches = (file: string, glob: string): boolean =>
   minimatch(file, glob.replace(/^(!?)\.\//, '$1'), { dot: true });
 
-/** Whether one property of a configuration object admits a file. */
+/** Whether one property of a configuration object admits a file. Undefined if the syntax does not show it. */
 function admits(property: TSESTree.ObjectLiteralElement, file: string): boolean | undefined {
   if (property.type !== T.Property) return true;
   const key = staticName(property.key, property.computed);
@@ -24,11 +24,12 @@ function admits(property: TSESTree.ObjectLiteralElement, file: string): boolean 
   if (!globs) return undefined;
   if (key === 'files') return globs.some((glob) => matches(file, glob));
   // The last pattern that matches decides, and `!` includes a file again.
-  return globs.findLast((glob) => matches(file, glob.replace(/^!/, '')))?.startsWith('!') ?? true;
+  const lastMatch = globs.findLast((glob) => matches(file, glob.replace(/^!/, '')));
+  return lastMatch === undefined || lastMatch.startsWith('!');
 }
 
 /** Code in these may be used for some files only, or not at all. */
-const INDIRECT: readonly T[] = [T.ConditionalExpression, T.LogicalExpression, T.IfStatement];
+const CONDITIONALS: readonly T[] = [T.ConditionalExpression, T.LogicalExpression, T.IfStatement];
 
 /**
  * Whether a node applies to a file, named from the configuration's folder. Undefined if the syntax does not
@@ -39,16 +40,16 @@ export function appliesTo(
   file: string,
   { keys }: ConfigContents,
 ): boolean | undefined {
-  if (ancestors.some(({ type }) => INDIRECT.includes(type))) return undefined;
+  if (ancestors.some(({ type }) => CONDITIONALS.includes(type))) return undefined;
   const answers = ancestors.flatMap((node) =>
     node.type === T.ObjectExpression ? node.properties.map((property) => admits(property, file)) : [],
   );
   if (answers.includes(false)) return false;
   // `const off = { 'kafka-transactions/…': 'off' }` takes its files from the place where it is used.
   const declaration = ancestors.findIndex(({ type }) => type === T.VariableDeclarator);
-  const isFragment =
+  const isUsedElsewhere =
     declaration >= 0 &&
     !ancestors.slice(declaration).some(({ type }) => type === T.ArrayExpression || type === T.CallExpression);
   const hasScopes = ['files', 'ignores', 'basePath'].some((key) => keys.has(key));
-  return answers.includes(undefined) || (isFragment && hasScopes) ? undefined : true;
+  return answers.includes(undefined) || (isUsedElsewhere && hasScopes) ? undefined : true;
 }

@@ -13,15 +13,16 @@ export interface ConfigNode<Node extends TSESTree.Node = TSESTree.Node> {
   readonly ancestors: readonly TSESTree.Node[];
 }
 
-/** JSON and YAML become an object literal. */
+/** A configuration file as code. JSON and YAML become an object literal. */
 function codeOf(path: string): string {
   const text = readSource(path) ?? '';
   if (/^\.[cm]?[jt]s$/.test(extname(path))) {
     return text;
   }
   const fields = readConfig(path, 'yaml');
-  const isJson = extname(path) === '.json' || text.trimStart().startsWith('{') || !fields;
-  return `(${isJson ? text : JSON.stringify(fields)}\n)`;
+  const isJson = extname(path) === '.json' || text.trimStart().startsWith('{');
+  // The line break ends a `//` comment on the last line.
+  return `(${isJson || !fields ? text : JSON.stringify(fields)}\n)`;
 }
 
 function parse(code: string): TSESTree.Node | undefined {

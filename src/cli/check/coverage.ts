@@ -29,37 +29,41 @@ interface Share {
   readonly calls: readonly string[];
 }
 
-function sharesOf(file: AnalysedFile, lost: ReadonlySet<string>): Share[] {
+function sharesOf(file: AnalysedFile, unseenWorkLines: ReadonlySet<string>): Share[] {
   const { name, path, sources, footprint } = file;
   const locationOf = ({ node: { range } }: ErrorSource): string =>
     locationKey({ file: path, start: range[0], end: range[1] });
   return [...new Set(sources.map(({ client }) => nameOf(client, path)))].flatMap((client) => {
     const ofClient = sources.filter((source) => nameOf(source.client, path) === client);
     const starts = ofClient.filter(({ operation }) => operation === 'begin');
-    const kept = new Set(
-      starts.filter(({ node }) => !lost.has(`${name}:${node.loc.start.line}`)).map(locationOf),
+    const checkedStarts = new Set(
+      starts.filter(({ node }) => !unseenWorkLines.has(`${name}:${node.loc.start.line}`)).map(locationOf),
     );
     const inside = ofClient.filter(({ operation }) => INSIDE_TRANSACTION.includes(operation)).map(locationOf);
-    const isCovered = starts.length > 0 ? kept.size > 0 : inside.length > 0;
+    const isCovered = starts.length > 0 ? checkedStarts.size > 0 : inside.length > 0;
     if (!isCovered) return [];
 
     const begins = footprint.begins
       .filter(
         ({ entry, calls }) =>
-          kept.has(locationKey(entry)) || calls.some(({ at }) => kept.has(locationKey(at))),
+          checkedStarts.has(locationKey(entry)) || calls.some(({ at }) => checkedStarts.has(locationKey(at))),
       )
       .map(({ at }) => locationKey(at));
-    return { file, client, begins, calls: [...kept, ...inside] };
+    return { file, client, begins, calls: [...checkedStarts, ...inside] };
   });
 }
 
 /**
- * Counts each begin once, however many callers reach it: for a file that knows its client, and among those
- * for the one that holds it. A file that only receives a transaction counts as one, unless it is reached from
- * a file with a begin. A begin on one of the `lost` lines does not count.
+ * Counts the transactions of each file. A begin that several files reach counts for only one: preferably a
+ * file that knows its client, and then the file that contains the begin. A file that only receives a
+ * transaction counts one, unless a file with a begin calls it. Begins on `unseenWorkLines` do not count.
  */
-export function coverageOf(files: readonly AnalysedFile[], lost: ReadonlySet<string>): FileCoverage[] {
-  const shares = files.flatMap((file) => sharesOf(file, lost));
+export function coverageOf(
+  files: readonly AnalysedFile[],
+  unseenWorkLines: ReadonlySet<string>,
+): FileCoverage[] {
+  const shares = files.flatMap((file) => sharesOf(file, unseenWorkLines));
+  // A known client outweighs holding the begin.
   const rankOf = ({ client, calls }: Share, begin: string): number =>
     2 * Number(client !== UNKNOWN_CLIENT) + Number(calls.includes(begin));
   const owners = new Map<string, Share>();
@@ -70,7 +74,7 @@ export function coverageOf(files: readonly AnalysedFile[], lost: ReadonlySet<str
     }
   }
 
-  const isReached = ({ file, calls }: Share): boolean =>
+  const isCalledFromBegin = ({ file, calls }: Share): boolean =>
     shares.some(
       (other) =>
         other.file !== file &&
@@ -83,6 +87,6 @@ export function coverageOf(files: readonly AnalysedFile[], lost: ReadonlySet<str
     transactions:
       share.begins.length > 0
         ? new Set(share.begins.filter((begin) => owners.get(begin) === share)).size
-        : Number(!isReached(share)),
+        : Number(!isCalledFromBegin(share)),
   }));
 }

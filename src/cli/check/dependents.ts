@@ -9,10 +9,10 @@ import type { Selection } from '../selected-files.js';
 import { contextOf, readSourceFile, reasonNotToParse, type SourceFile } from '../source-file.js';
 
 /**
- * A test for the files that are no part of the next commit. If git knows none of the changed files, this is
- * not about a commit.
+ * Returns a test for the files that git does not track, and that are thus no part of the next commit. If git
+ * tracks none of the changed files, the run is not for a commit, and the test is false for every file.
  */
-function draftTest(cwd: string, changed: ReadonlySet<string>): (path: string) => boolean {
+function uncommittedTest(cwd: string, changed: ReadonlySet<string>): (path: string) => boolean {
   const folder = realPathOf(cwd);
   const tracked = new Set(listedByGit(folder, ['--cached'])?.map((name) => resolve(folder, name)));
   const isCommit = [...changed].some((path) => tracked.has(path));
@@ -27,12 +27,12 @@ export async function* dependentsOf(
   const { cwd } = configuration;
   const changed = new Set(findFiles(paths, cwd).files.map(realPathOf));
   const { mayDepend, isDependent } = dependentTests(changed, cwd);
-  const isDraft = draftTest(cwd, changed);
+  const isOutsideCommit = uncommittedTest(cwd, changed);
   for (const path of findFiles(['.'], cwd, excluded, { mayBeEmpty: true }).files) {
     // The configuration is looked up last: that of a file which is no dependent need not exist or load.
     if (
       changed.has(realPathOf(path)) ||
-      isDraft(path) ||
+      isOutsideCommit(path) ||
       !mayDepend(path) ||
       !(await configuration.covers(path))
     ) {

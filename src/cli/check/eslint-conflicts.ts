@@ -14,8 +14,9 @@ interface CommandLine {
 
 /** The command line with one option set anew. */
 function commandWith({ invocation, args }: CommandLine, option: string, value: string): string {
+  // Drops both `--option=value` and `--option value`.
   const others = args.filter(
-    (argument, index) => ![argument.split('=')[0], args[index - 1]].includes(option),
+    (argument, index) => argument.split('=')[0] !== option && args[index - 1] !== option,
   );
   return `\`${invocation} check ${[option, value, ...others].map(quoted).join(' ')}\``;
 }
@@ -48,6 +49,7 @@ export function baselineConflict(
   { hasSettings, ...command }: CommandLine & { readonly hasSettings: boolean },
 ): string | undefined {
   const { name, canBePreset, readsSuppressions } = setUp;
+  // ESLint does not lint a deleted file, so its entries cannot make ESLint fail.
   const risky = changes.filter(({ isDeleted }) => !isDeleted);
   if (!readsSuppressions || risky.length === 0) return undefined;
   const reason = differenceOf(risky, setUp, hasSettings);

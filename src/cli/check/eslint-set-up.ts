@@ -42,7 +42,10 @@ const isOtherConfig = (specifier: string): boolean =>
 const mentionsPlugin = ({ strings }: ConfigContents): boolean =>
   strings.some((text) => text.includes(NAMESPACE));
 
-/** @param applies - Whether a node applies to the file in question, if that is known. */
+/**
+ * The severities that a configuration gives a file. Undefined if the syntax does not settle them. `applies`
+ * tells whether a node applies to that file, if that is known.
+ */
 function severitiesIn(
   contents: ConfigContents,
   applies: (at: ConfigNode) => boolean | undefined,
@@ -52,6 +55,7 @@ function severitiesIn(
   if (presets.length === 0 && mayHideRules) return undefined;
   if ([...presets, ...rules].some(({ at }) => applies(at) === undefined)) return undefined;
   const [preset, otherPreset] = new Set(presets.filter(({ at }) => applies(at)).map(({ name }) => name));
+  // Both presets apply to the file. Which of them wins is not worked out here.
   if (otherPreset) return undefined;
   const explicit = rules
     .filter(({ at }) => applies(at))
@@ -91,7 +95,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   const nodes = configNodesIn(file.path);
   const contents = contentsOf(nodes ?? []);
   const isComplete = nodes !== undefined && isSelfContained(contents);
-  const severities = isComplete ? severitiesIn(contents, () => true) : undefined;
+  const severitiesAnywhere = isComplete ? severitiesIn(contents, () => true) : undefined;
   const severitiesOf = (name: string): Severities | undefined => {
     const relative = relativePath(resolve(cwd, name), dirname(file.path));
     // The `overrides` of an .eslintrc are not read.
@@ -102,8 +106,8 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   };
 
   const hasTypes = contents.presets.some(({ isTypeChecked }) => isTypeChecked);
-  const mayHavePlugin = severities
-    ? Object.keys(severities).length > 0
+  const mayHavePlugin = severitiesAnywhere
+    ? Object.keys(severitiesAnywhere).length > 0
     : mentionsPlugin(contents) || installedFolderOf(manifest.name, cwd) !== undefined;
   return {
     name: relativePath(file.path, cwd),

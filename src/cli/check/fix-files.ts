@@ -24,14 +24,14 @@ const MAX_SUGGESTIONS = 100;
 const MAX_ROUNDS = 5;
 
 /**
- * The change to a file, or why there is none. Suggestions are verified alone, so the file is linted again
- * after each.
+ * Applies the fixes of the rules that `shouldFix` accepts to a file's text. Returns the change, or a message
+ * if that fails. Each unsafe fix was verified alone, so the text is linted again after each.
  */
 function changeOf(
   file: SourceFile,
   { preset, severitiesIn, unsafeFixes, invocation }: CheckOptions,
   isDryRun: boolean,
-  fixes: (rule: string) => boolean,
+  shouldFix: (rule: string) => boolean,
 ): FileChange | string {
   if (!file.isUtf8) return `${file.name}: The file is not fixed, because it is not in UTF-8.`;
   const notes: Note[] = [];
@@ -39,7 +39,7 @@ function changeOf(
     rules: plugin.rules,
     severities: severitiesIn(file),
     options: optionsIn(file, preset),
-    fixes,
+    fixes: shouldFix,
   };
   // The ranges of ESLint do not count a byte order mark.
   const mark = file.text.startsWith('\uFEFF') ? 1 : 0;
@@ -51,7 +51,7 @@ function changeOf(
     const takesSuggestion = (unsafeFixes || file.config.unsafeFixes) && notes.length < MAX_SUGGESTIONS;
     const reports = linted.messages.map((message) => reportOf(message, file, linted, invocation));
     const report = reports.find(
-      (candidate) => takesSuggestion && fixes(candidate.rule) && unsafeFixOf(candidate),
+      (candidate) => takesSuggestion && shouldFix(candidate.rule) && unsafeFixOf(candidate),
     );
     const edit = report && unsafeFixOf(report);
     if (!edit) return { file, text, notes, remaining: reports };
@@ -69,11 +69,11 @@ const errorCount = (reports: readonly Report[], rule: string): number =>
   reports.filter((report) => report.rule === rule && report.severity === 'error').length;
 
 /**
- * The change that fixes the new errors of a file, and frees none of its entries in the suppressions file. The
- * entries are only counts, so where a rule has old and new errors, its fixes are taken only if enough errors
- * remain.
+ * The change that fixes the new errors of a file, and leaves at least as many errors as the suppressions file
+ * records. That file has only counts, so old and new errors of one rule cannot be told apart. If fixing such
+ * a rule removes too many, only the rules without an entry are fixed. Undefined if that removes too many too.
  */
-function changeBeside(
+function changeKeepingBaseline(
   baseline: BaselineFile,
   file: SourceFile,
   { result }: CheckRun,
@@ -86,8 +86,9 @@ function changeBeside(
       ([rule, count]) => errorCount(remaining, rule) < Math.min(count, errorCount(before, rule)),
     );
   const isUnrecorded = (rule: string): boolean => !allowed.has(rule);
-  const hasNewError = (rule: string): boolean => errorCount(before, rule) > (allowed.get(rule) ?? -1);
-  for (const fixes of [hasNewError, isUnrecorded]) {
+  const isUnrecordedOrExceeded = (rule: string): boolean =>
+    isUnrecorded(rule) || errorCount(before, rule) > (allowed.get(rule) ?? 0);
+  for (const fixes of [isUnrecordedOrExceeded, isUnrecorded]) {
     const change = changeWith(fixes);
     if (typeof change === 'string' || !freesEntry(change)) return change;
   }
@@ -109,13 +110,13 @@ function write(change: FileChange): FileChange | string {
  * Fixes what `check` reports. It runs again after the writes, so the result is always about the files as they
  * are on disk.
  *
- * @param kept - The suppressions file, if its errors are to be left alone.
+ * @param baselineToKeep - The suppressions file, if its errors are to be left alone.
  */
 export async function fixFiles(
   check: () => Promise<CheckRun>,
   options: CheckOptions,
   isDryRun: boolean,
-  kept?: BaselineFile,
+  baselineToKeep?: BaselineFile,
 ): Promise<CheckRun & { readonly changes: readonly FileChange[] }> {
   const changes: FileChange[] = [];
   const failures = new Map<string, string>();
@@ -126,7 +127,9 @@ export async function fixFiles(
     const planned = files.flatMap((file) => {
       const changeWith = (fixes: (rule: string) => boolean): FileChange | string =>
         changeOf(file, options, isDryRun, fixes);
-      const change = kept ? changeBeside(kept, file, run, changeWith) : changeWith(() => true);
+      const change = baselineToKeep
+        ? changeKeepingBaseline(baselineToKeep, file, run, changeWith)
+        : changeWith(() => true);
       const isUnchanged = typeof change === 'object' && change.text === file.text;
       return change === undefined || isUnchanged ? [] : { name: file.name, change };
     });

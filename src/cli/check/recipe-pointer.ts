@@ -36,7 +36,10 @@ const agreesWith = (recipe: RecipeName, remedies: readonly Remedy[]): boolean =>
 /** These recipes queue their calls, so each tick of a timer would queue the same unsent rows again. */
 const isQueueing = (recipe: RecipeName | undefined): boolean => recipe === 'publisher' || recipe === 'retry';
 
-/** A timer needs the outbox relay in place of a queue. The relay keeps only its own ticks from overlapping. */
+/**
+ * The recipe for a transaction that a timer runs, which must not queue its calls. The outbox relay suits it
+ * only if nothing but the timer's own ticks can overlap.
+ */
 function recipeForTimer(recipe: RecipeName | undefined, { timerOverlap }: Finding): RecipeName | undefined {
   const canBeRelay = recipe === 'outbox' || recipe === 'publisher';
   if (canBeRelay && timerOverlap === 'ticks') return 'outbox';
@@ -48,11 +51,13 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
   if (finding.hasRunner || finding.producerOwner !== undefined) return undefined;
 
   const usual = valueFor(DESCRIPTORS[finding.kind].recipe, finding);
+  // In a consumer, the consumer recipe takes the place of any other.
   if (servesConsumer(finding)) return usual || remedies.includes('exit') ? 'consumer' : undefined;
 
   const showsHelp = usual !== undefined && agreesWith(usual, remedies);
   const recipe = !showsHelp && remedies.includes('recreate') ? 'publisher' : usual;
   if (finding.timerOverlap) return recipeForTimer(recipe, finding);
+  // The outbox relay is only for a timer.
   return recipe === 'outbox' ? undefined : recipe;
 }
 

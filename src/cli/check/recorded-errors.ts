@@ -41,6 +41,7 @@ export function lintWithRecordedRules(
   if (!source || allowed.size === 0 || isAsRecorded) return undefined;
 
   const recommended = severitiesOfPreset('recommended');
+  // The recorded rules, and those of this run that `recommended` has too, which either preset would have run.
   const rules = Object.keys(plugin.rules).filter(
     (rule) => allowed.has(rule) || (isOn(recommended, rule) && isOn(severities, rule)),
   );

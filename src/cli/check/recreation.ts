@@ -18,7 +18,7 @@ export const RECREATION_RULES: readonly string[] = [
   'A failed commit may have succeeded, so sending its records again with the new producer can duplicate them.',
 ];
 
-/** A helper's file is analysed without its callers, so its report cannot know that a consumer calls it. */
+/** Added if a report tells a consumer to exit. A helper's own report cannot know that a consumer calls it. */
 export const EXIT_IN_CONSUMER =
   'If a consumer that is told to exit uses the same producer, exit instead of replacing it.';
 

@@ -4,10 +4,11 @@ import { isInside } from '../../analysis/project/file-system.js';
 import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
 
 /**
- * The file that a path leads to. A path outside of the working directory's project is judged by its own
- * project.
+ * The real file that a path leads to. Throws if that is read-only, or lies outside the project. For a path
+ * outside the working directory's project, its own project counts.
  */
 function writablePathOf(path: string, cwd: string): string {
+  // `projectRootOf` takes a file, so name one in the working directory. It need not exist.
   const workingRoot = projectRootOf(join(cwd, 'package.json'), cwd);
   const root = isInside(workingRoot, path) ? workingRoot : projectRootOf(path, cwd);
   const target = fs.realpathSync(path);
@@ -21,6 +22,7 @@ function writablePathOf(path: string, cwd: string): string {
 
 function copyPermissions({ uid, gid, mode }: fs.Stats, file: string): void {
   try {
+    // Only root can set the owner. -1 leaves it unchanged.
     fs.chownSync(file, process.getuid?.() === 0 ? uid : -1, gid);
   } catch {
     // The user is not in that group, or the file system has no owners.
@@ -40,7 +42,8 @@ export function replaceFile(path: string, before: string | undefined, after: str
   try {
     fs.writeFileSync(temporary, after, { flag: 'wx', mode: stats?.mode, flush: true });
     if (stats) copyPermissions(stats, temporary);
-    if ((stats && fs.readFileSync(target, 'utf8')) !== before) throw new Error('It changed during the run.');
+    const current = stats ? fs.readFileSync(target, 'utf8') : undefined;
+    if (current !== before) throw new Error('It changed during the run.');
     fs.renameSync(temporary, target);
   } finally {
     fs.rmSync(temporary, { force: true });

@@ -24,11 +24,13 @@ export interface RecipePointer {
   /** A sentence that ends with the command. */
   readonly recipe: string;
   readonly recipeCommand: string;
-  /** If a consumer is told to exit, its client. Not printed. */
+  /** The consumer's client, if the advice tells a consumer to exit. Not in the JSON output. */
   readonly exitingConsumer?: ClientId;
-  /** The commits that the recipe would put in a queue, and the advice for a timer instead. Not printed. */
+  /** Set if the recipe queues its calls, which does not suit a timer. `withAdviceForTimers` removes it. */
   readonly queued?: {
+    /** The commits that the queue would guard. */
     readonly commits: readonly string[];
+    /** The fields that replace those of the report, if only a timer reaches these commits. */
     readonly forTimer: Partial<RecipePointer & Pick<Report, 'message' | 'problem' | 'help'>>;
   };
   /** The recipe solves the problem in another way than the help does. The terminal leaves it out. */
@@ -61,14 +63,14 @@ export interface Report extends Partial<RecipePointer> {
   /** The path of the error, from the operation that fails to the wrong action. Empty for other reports. */
   readonly trace: readonly ReportStep[];
   readonly fix?: Edit & { readonly description: string };
-  /** `--unsafe-fixes` applies the first complete one. Only an editor offers a partial one. */
+  /** The tier `complete` is an unsafe fix, which `--unsafe-fixes` applies. `partial` is an editor fix. */
   readonly suggestions: readonly (Edit & {
     readonly description: string;
     readonly tier: 'complete' | 'partial';
   })[];
   /** Why a rule that has fixes offers none here. */
   readonly noFixReason?: string;
-  /** The reason is only that no fix is known, which the terminal leaves out. Not printed. */
+  /** `noFixReason` says only that no fix is known for such code. Not in the JSON output. */
   readonly hasNoKnownFix?: true;
   /** Present if the help asks a publisher for a new producer: the API of that producer. */
   readonly recreate?: ProducerApi;
@@ -109,9 +111,12 @@ export interface Note extends Partial<RecipePointer> {
   readonly setting?: Cause['setting'];
   /** See {@link Report.recreate}. */
   readonly recreate?: ProducerApi;
-  /** Equal for the notes on several handlers of one producer. Not printed. */
+  /** Equal for the notes on several handlers of one producer. Not in the JSON output. */
   readonly producerKey?: string;
-  /** The rule whose level and disable comments apply to it, and where that rule would report. Not printed. */
+  /**
+   * The advisory rule whose level and disable comments apply to the note, and the column at which that rule
+   * would report. Not in the JSON output.
+   */
   readonly asWarning?: { readonly rule: AdvisoryRule; readonly column: number };
 }
 

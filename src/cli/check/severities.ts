@@ -24,7 +24,7 @@ export const isOn = (severities: Severities, rule: string): boolean => (severiti
 export const optionsIn = ({ config }: SourceFile, preset: Preset): RuleSet['options'] =>
   preset === 'eslint' ? config.options : optionsOfPreset(preset);
 
-const turnedOffIn = ({ config }: SourceFile): Severities =>
+const advisoryRulesOffIn = ({ config }: SourceFile): Severities =>
   Object.fromEntries(
     ADVISORY_RULES.filter((rule) => config.turnedOff?.includes(rule)).map((rule) => [rule, 'off']),
   );
@@ -47,9 +47,9 @@ export function severitiesOf(
   const ofPreset = Object.entries(severitiesOfPreset(preset === 'eslint' ? 'strict' : preset));
   // Under a preset of `check`, notes take the place of the advisory rules.
   const isAdvisory = (name: string): boolean => ADVISORY_RULES.some((rule) => rule === name);
-  const fixed = { ...Object.fromEntries(ofPreset.filter(([name]) => !isAdvisory(name))), ...overrides };
+  const inEveryFile = { ...Object.fromEntries(ofPreset.filter(([name]) => !isAdvisory(name))), ...overrides };
   return (file) =>
     file && preset === 'eslint'
-      ? { ...turnedOffIn(file), ...byName(file.config.severities), ...overrides }
-      : fixed;
+      ? { ...advisoryRulesOffIn(file), ...byName(file.config.severities), ...overrides }
+      : inEveryFile;
 }

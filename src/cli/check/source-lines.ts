@@ -7,6 +7,8 @@ import type { Report, ReportStep } from './result.js';
 
 export const STYLES = { error: 'wrong', warning: 'open' } as const;
 
+const MIN_CODE_WIDTH = 10;
+
 const shown = (text: string): string => withVisibleControls(text.replaceAll('\t', '  '));
 
 export const locationTextOf = ({ file, line, column }: ReportStep): string =>
@@ -71,14 +73,15 @@ function groupsOf(
  */
 export function sourceLines(report: Report, width: number, paint: Paint): string[] {
   const trace = report.trace.map((step, index) => ({ ...step, message: `${index + 1}. ${step.message}` }));
+  // Reported code of several lines is underlined to the end of its first line.
   const reported = { ...report, message: '', ...(report.endLine > report.line && { endColumn: Infinity }) };
   const primary =
     trace.findLast(({ file, line }) => file === report.file && line === report.line) ?? reported;
   const steps = primary === reported ? [reported, ...trace] : trace;
 
   const digits = Math.max(...steps.map(({ line }) => String(line).length));
-  const gutter = (text: string): string => paint('faint', text.padStart(digits + 2));
-  const room = Math.max(10, width - digits - 3);
+  const gutter = (text: string): string => paint('faint', text.padStart(digits + ' │'.length));
+  const room = Math.max(MIN_CODE_WIDTH, width - digits - ' │ '.length);
 
   const lines: string[] = [];
   let { file } = report;

@@ -39,6 +39,7 @@ export async function explainCommand(args: readonly string[], io: Io): Promise<n
   writeMessages([...configuration.warnings], io);
   if ('kind' in file) {
     writeMessages([`${file.file}: ${file.message}`], io);
+    // For a generated file the message is the explanation. An ignored file could not be examined at all.
     return file.kind === 'ignored' ? 2 : 0;
   }
   const explained = 'failure' in file ? file : explainedFile(file, line, values.ir ?? false);

@@ -17,7 +17,7 @@ export interface Failure {
   readonly category?: Category;
 }
 
-/** Steps that report the error to a caller, a supervisor or other code. */
+/** Steps that report the error to other code or a supervisor. `replaced`: another error is thrown for it. */
 const PROPAGATING: readonly Kind[] = ['surfaces', 'replaced', 'returns', 'passes-on', 'stores', 'exits'];
 
 /** Steps that handle a retriable error of each operation. */
@@ -40,7 +40,9 @@ export function isHandled(
   if (mayRetry && has(...(RETRIES[operation] ?? []))) return true;
   const dropsProducer = has('closes', 'replaces');
   if (operation === 'init') return dropsProducer;
+  // `yields`: the abort's error is dropped, and the error that led to the abort propagates.
   if (operation === 'abort') return dropsProducer || has('yields');
+  // After a retriable error of the commit, an abort does not help: the commit may have succeeded.
   const canAbort =
     operation === 'own' || category === 'producer-abortable' || (mayRetry && operation !== 'commit');
   return (dropsProducer || (canAbort && has('aborts'))) && has('replays', 'rewinds');

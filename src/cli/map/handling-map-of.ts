@@ -23,6 +23,7 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
     file === undefined ? { line, column } : { file: nameOf(file), line, column };
 
   const skipped = skipReasonOf(sourceCode, context);
+  // The rules skip a caller that can do no harm, but the map still shows its transactions.
   const analysis =
     skipped && skipped !== 'harmless-caller'
       ? undefined

@@ -34,7 +34,8 @@ const MAX_NAMES = 2;
 const stepText = ({ words, place }: MapStep): string => `${words} ${shortPlace(place)}`;
 
 /**
- * Writes paths with a common start only once. Steps in parentheses after an arrow happen only on some paths.
+ * The text of some paths, with a shared start written once. `aborts (→ exits)` means that all of them abort,
+ * and only some then exit.
  */
 function alternatives(paths: readonly Path[]): readonly string[] {
   const byFirstStep = new Map<string, Path[]>();
@@ -104,6 +105,7 @@ export interface Column {
 
 /** A column for each category. The two retriable ones share a column if the table handles them alike. */
 export function columnsOf({ operations }: TransactionTable): readonly Column[] {
+  // Cells are in the order of `CATEGORIES`, which starts with the two retriable ones.
   const isAlike = operations.every(
     ({ cells: [plain, refresh] }) => !plain || !refresh?.rows.length || cellText(plain) === cellText(refresh),
   );

@@ -57,6 +57,7 @@ export async function mappedFiles(
       continue;
     }
     const map = 'kind' in file ? file : mapOf(file);
+    // An ignored file is yielded only if the user has named it, so that is an error.
     if ('kind' in map) (map.kind === 'ignored' ? errors : skipped).push(`${map.file}: ${map.message}`);
     else if ('message' in map) errors.push(map.message);
     else maps.push(map);

@@ -19,7 +19,7 @@ function relevantSteps(steps: readonly TimelineStep[], failure: Failure): readon
     // After an error that leaves the producer unusable there is nothing to abort.
     if (kind === 'left-open') return failure.category !== 'application-recoverable';
     if (kind === 'unseen' || kind === 'swallowed') return !isKnownHandled;
-    // The step after these says what the further work is for.
+    // "Continues" and "begins" are shown only as the last step. Otherwise the next step says more.
     return (kind !== 'goes-on' && kind !== 'begins') || index === steps.length - 1;
   });
 }
@@ -27,6 +27,7 @@ function relevantSteps(steps: readonly TimelineStep[], failure: Failure): readon
 function pathOf(timeline: Timeline, variants: bigint, { failure, isLeftOpen, placeAt }: PathOptions): Path {
   const steps = relevantSteps(timeline.steps, failure);
   const { uncertain, doubt } = timeline;
+  // A path that depends on an undecided condition starts with it, unless a step already shows one.
   const isUncertain = (uncertain & variants) !== 0n && !steps.some(({ kind }) => kind === 'unseen');
   const doubts: TimelineStep[] = doubt && isUncertain ? [doubt] : [];
   return [...doubts, ...steps].map((step): MapStep => {

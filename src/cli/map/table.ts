@@ -47,9 +47,13 @@ interface Context extends TableOptions {
   readonly findings: readonly Finding[];
 }
 
+/** An error of the application has one variant, so its bit set has one bit. */
+const APPLICATION_ERROR = 1n;
+
 type Covered = readonly Coverage<Finding>[];
 
-const relevant = (coverage: Covered): Covered =>
+/** The mistakes that belong in a table. A mask of zero means that no error leads to the mistake. */
+const aboutHandling = (coverage: Covered): Covered =>
   coverage.filter(
     ({ kind, finding, mask }) =>
       isAboutHandling(kind, mask !== 0n) &&
@@ -62,7 +66,7 @@ export function findingsIn({
   applicationErrors,
   withoutError,
 }: RecordedTransaction<Finding>): Finding[] {
-  const coverage = relevant([
+  const coverage = aboutHandling([
     ...calls.flatMap((call) => call.coverage),
     ...applicationErrors.coverage,
     ...withoutError,
@@ -92,7 +96,8 @@ function assess(
   failure: Failure,
   context: Context,
 ): Assessment {
-  const mistakes = relevant(coverage).filter(
+  // `cellOf` shows a test for abortable errors separately, in the abortable column.
+  const mistakes = aboutHandling(coverage).filter(
     ({ kind, mask }) => kind !== 'abortable-test' && (mask & variants) !== 0n,
   );
   const reports = numbersOf(mistakes, context);
@@ -113,6 +118,7 @@ function rowsIn({ client, operation, variants }: VariantTable, category: Categor
   const rows = new Map<ErrorName, bigint>();
   for (const [index, variant] of variants.entries()) {
     const { row, beforeSend } = variant;
+    // A client's own state error has no row, and a full queue (`beforeSend`) is no error of the transaction.
     if (row !== 'local' && !beforeSend && categoryOfError(client, variant, operation) === category) {
       rows.set(row, (rows.get(row) ?? 0n) | (1n << BigInt(index)));
     }
@@ -137,7 +143,7 @@ function cellOf(call: RecordedCall<Finding>, category: Category, context: Contex
   // empty.
   const tests =
     category === 'producer-abortable'
-      ? relevant(call.coverage).filter(({ kind }) => kind === 'abortable-test')
+      ? aboutHandling(call.coverage).filter(({ kind }) => kind === 'abortable-test')
       : [];
   const tested = reportedPaths(tests, () => 'tests');
   const reports = [...new Set([...rows.flatMap((row) => row.reports), ...numbersOf(tests, context)])].sort(
@@ -168,10 +174,10 @@ export function tableOf(transaction: RecordedTransaction<Finding>, options: Tabl
     cells: CATEGORIES.map((category) => cellOf(call, category, context)),
   }));
   const lines: OwnLine[] = [];
-  if (applicationErrors.timelines.length + relevant(applicationErrors.coverage).length > 0) {
-    lines.push({ of: 'own', ...assess(applicationErrors, 1n, { operation: 'own' }, context) });
+  if (applicationErrors.timelines.length + aboutHandling(applicationErrors.coverage).length > 0) {
+    lines.push({ of: 'own', ...assess(applicationErrors, APPLICATION_ERROR, { operation: 'own' }, context) });
   }
-  const mistakes = relevant(withoutError);
+  const mistakes = aboutHandling(withoutError);
   const ways = reportedPaths(mistakes, (mistake) => DESCRIPTORS[mistake].stepWithoutError ?? 'goes-on');
   if (ways.length > 0) {
     lines.push({ of: 'none', verdict: 'wrong', ways, reports: numbersOf(mistakes, context) });

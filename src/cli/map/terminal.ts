@@ -30,6 +30,7 @@ const MIN_CELL_WIDTH = 15;
 const MAX_WIDTH = 160;
 const MIN_OPERATION_WIDTH = 17;
 const MAX_OPERATION_WIDTH = 26;
+const LINE_NUMBER_WIDTH = ' :12345'.length;
 /** The bar between two cells, with a space on each side. */
 const GAP = ' │ '.length;
 
@@ -72,10 +73,11 @@ function footnote(
 function columnWidths(table: TransactionTable, width: number): readonly number[] | undefined {
   const columns = columnsOf(table).length;
   const names = table.operations.map((line) =>
-    Math.max(line.code.length, line.operation.length + 7, operationName(line).length),
+    Math.max(line.code.length, line.operation.length + LINE_NUMBER_WIDTH, operationName(line).length),
   );
   const first = Math.min(MAX_OPERATION_WIDTH, Math.max(MIN_OPERATION_WIDTH, ...names));
   const room = width - first - (columns + 1) * GAP + 1;
+  // Subtracting the index gives the remainder of the division to the first columns.
   const widths = Array.from({ length: columns }, (_, index) => Math.floor((room - index) / columns));
   return widths.every((cellWidth) => cellWidth >= MIN_CELL_WIDTH) ? [first, ...widths] : undefined;
 }
@@ -83,6 +85,7 @@ function columnWidths(table: TransactionTable, width: number): readonly number[]
 function grid(table: TransactionTable, widths: readonly number[], { paint }: TerminalOptions): string[] {
   const [first = 0, ...rest] = widths;
   const columns = columnsOf(table).map((column, index) => ({ ...column, width: rest[index] ?? 0 }));
+  // The width of a cell that spans all categories, including the gaps between them.
   const spanned = rest.reduce((sum, width) => sum + width + GAP, -GAP);
   /** A horizontal rule, from its left end, its first junction, its other junctions and its right end. */
   const rule = ([left, junction, junctions, right]: string): string => {

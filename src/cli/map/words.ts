@@ -53,7 +53,7 @@ const WORDS: Readonly<Record<Kind, string>> = {
 
 export const STEP_KINDS = Object.keys(WORDS) as readonly Kind[];
 
-/** The step that repeats an operation from another call. */
+/** The operation that a step performs. After an error of the same operation, the step is a repeat. */
 const REPEATS: Readonly<Partial<Record<Kind, Operation>>> = {
   aborts: 'abort',
   commits: 'commit',

@@ -11,7 +11,7 @@ export function wrapped(text: string, width: number): string[] {
     let word = given;
     if (line !== '' && line.length + 1 + word.length > width) {
       const room = width - line.length - 1;
-      // A word that fits on no line starts on this one, if it can be broken there.
+      // A word that fits on no line starts on this one, if it can be broken there. 0 is never a break.
       const cut = word.length > width && room > 3 ? breakIn(word, room) : 0;
       if (isBreak(word, cut)) {
         line = `${line} ${word.slice(0, cut)}`;
@@ -35,11 +35,13 @@ export function wrapped(text: string, width: number): string[] {
 const isBreak = (word: string, at: number): boolean =>
   at > 0 && at < word.length && (/[/.-]/.test(word[at - 1] ?? '') || /[A-Z]/.test(word[at] ?? ''));
 
-/** Where a word that is too long is best broken: after a slash, dot or hyphen. */
+/**
+ * Where to break a word that is too long: after a slash, dot or hyphen, or else before a capital, or else at
+ * the width. A break in the first third would waste the line.
+ */
 function breakIn(word: string, width: number): number {
   const at = Math.max(...['/', '.', '-'].map((separator) => word.lastIndexOf(separator, width - 1)));
   if (at > width / 3) return at + 1;
-  // A camel-case name is broken before a capital.
   const capital = word.slice(1, width).search(/[A-Z][a-z]*$/) + 1;
   return capital > width / 3 ? capital : width;
 }

@@ -7,7 +7,7 @@ import { rethrown } from '../editing/rethrow.js';
  * the aborted transaction.
  */
 export const surfacedSend = (context: FixContext): Candidate<'rethrow' | 'removeCatch'>[] =>
-  isAbortedAround(context) ? rethrown(context, context.finding.node, true) : [];
+  isAbortedAround(context) ? rethrown(context, context.finding.node, /* isSend */ true) : [];
 
 /** Whether an outer `catch` receives the error, or the transaction belongs to the caller. */
 function isAbortedAround(context: FixContext): boolean {

@@ -12,7 +12,9 @@ const NATIVE_KEY = 'enable.auto.commit';
 /** The setting to write: `['autoCommit']`, or `['autoCommit', 'kafkaJS']` if it belongs in a block. */
 function settingOf({ client, detail }: Finding): readonly [key: string, block?: string | undefined] {
   const { optionKeys = [], keys = [] } = profileOf(client).consumer?.autoCommit ?? {};
+  // Each entry is a path, such as `['kafkaJS', 'autoCommit']`. The last has the lowest precedence.
   const [key = NATIVE_KEY, block] = [...optionKeys, ...keys].at(-1)?.toReversed() ?? [];
+  // `native`: the program has set librdkafka's own key, which overrides the other spelling.
   return detail === 'native' ? [NATIVE_KEY] : [key, block];
 }
 
@@ -34,7 +36,7 @@ export const autoCommitSettingOf = (finding: Finding): { setting: string; place:
 /** Switches auto-commit off in the options of the reported call. */
 export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'switchOff'>[] {
   const { node } = finding;
-  const literalOf = (value: TSESTree.Node | undefined): TSESTree.ObjectExpression | undefined => {
+  const editableObjectOf = (value: TSESTree.Node | undefined): TSESTree.ObjectExpression | undefined => {
     const object = value && resolved(sourceCode, value);
     const variable = value && variableOf(sourceCode, value);
     // Another consumer with the same options would stop committing.
@@ -52,11 +54,11 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
     return [{ change, messageId: 'switchOff', data: { setting }, applicability: NEEDS_ALL_OFFSETS }];
   };
 
-  const options = literalOf('arguments' in node ? node.arguments[0] : node);
+  const options = editableObjectOf('arguments' in node ? node.arguments[0] : node);
   if (!options) return [];
   const [key, blockName] = settingOf(finding);
   if (!blockName) return setIn(options, key);
   // The native key overrides a `kafkaJS` block that cannot be edited.
-  const block = literalOf(propertyNamed(options, blockName)?.value);
+  const block = editableObjectOf(propertyNamed(options, blockName)?.value);
   return block ? setIn(block, key) : setIn(options, NATIVE_KEY);
 }

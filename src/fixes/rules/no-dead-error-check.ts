@@ -39,12 +39,12 @@ export function liveTest(context: FixContext, advised: Advised): Candidate<Messa
   if (finding.detail === 'repeats') return removal(context);
   // The test reads a table of codes that does not exist. It is not false: it throws.
   if (finding.quoted?.['property'] === 'throws') return realTable(context);
-  const live = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
+  const corrections = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
   // The branch will run for errors that have never reached it.
-  const branch = live.length > 0 ? withoutDeadTest(context)?.dropped : [];
+  const branch = corrections.length > 0 ? withoutDeadTest(context)?.dropped : [];
   const ofBranch = safetyOfReaching(context, branch ?? [finding.handler ?? finding.node]);
   return [
-    ...limited(live, weakest(ofBranch, safetyForOtherFiles(context))),
+    ...limited(corrections, weakest(ofBranch, safetyForOtherFiles(context))),
     ...limited(removal(context), isDispensable(context, advised) ? SAFE : MAY_BE_INTENDED),
   ];
 }
@@ -53,8 +53,9 @@ const withoutDeadTest = (context: FixContext): Removal | undefined =>
   withoutTest(context.sourceCode, context.finding.node, (test) => doesOnly(context, test, 'compute'));
 
 /**
- * Whether a dead test selects nothing that the program needs. Otherwise it may lead to a retry: by a jump, by
- * its result, or by avoiding one, as in `if (isTimeout) log(error); else throw error`.
+ * Whether a dead test can be removed without hiding what the program was meant to do. It cannot if it may
+ * have been meant to select a retry: by a jump, by setting a flag, or by avoiding a throw, as in `if
+ * (isTimeout) log(error); else throw error`.
  */
 function isDispensable(context: FixContext, advised: Advised): boolean {
   if (advised === 'removal') return true;
@@ -64,16 +65,18 @@ function isDispensable(context: FixContext, advised: Advised): boolean {
   if (!dropped) return advised === 'either';
   const has = (code: TSESTree.Node, types: readonly T[]): boolean =>
     nodesIn(sourceCode, code).some((node) => hasType(node, types));
-  const isQuiet = (branch: TSESTree.Node): boolean => {
+  const selectsNoRetry = (branch: TSESTree.Node): boolean => {
     const choice = branch.parent?.type === T.SwitchCase ? branch.parent.parent : branch.parent;
+    // In a `switch`, a `break` only ends its case. In an `if`, it leaves a loop.
     const jumps = [T.ContinueStatement, T.ReturnStatement];
     if (choice?.type === T.IfStatement) jumps.push(T.BreakStatement);
     else if (choice?.type !== T.SwitchStatement) return false;
     const throws = dropped.some((code) => has(code, [T.ThrowStatement]) && alwaysLeaves(code));
+    // A branch that always leaves and can throw selects a retry only if it also has a jump.
     if (throws) return !has(branch, jumps);
     return !has(choice, [...jumps, T.ThrowStatement, T.AssignmentExpression]);
   };
-  return dropped.length > 0 && dropped.every(isQuiet);
+  return dropped.length > 0 && dropped.every(selectsNoRetry);
 }
 
 /**
@@ -98,7 +101,7 @@ function removal(context: FixContext): Candidate<MessageIds>[] {
 }
 
 /** The errors that can reach the reported test. */
-function arrivalsAt({ analysis, finding }: FixContext): readonly ErrorVariant[] {
+function errorsReachingTest({ analysis, finding }: FixContext): readonly ErrorVariant[] {
   const sources = analysis.errorTests.get(finding.node)?.sources ?? [];
   const tables = new Set(
     sources.map(({ client, operation, style }) => variantTable(client, operation, style)),
@@ -124,7 +127,7 @@ function respelled(context: FixContext): Candidate<MessageIds>[] {
   const property = quoted?.['property'];
   if (node.type !== T.Literal || property === undefined) return [];
   const meant = rowNamed(node.value);
-  const arrivals = arrivalsAt(context);
+  const arrivals = errorsReachingTest(context);
   const exact = meant && spellingOf(arrivals, meant, property, typeof node.value);
   // kafkajs uses old protocol versions, in which a fenced producer gets INVALID_PRODUCER_EPOCH.
   const other =
@@ -148,7 +151,7 @@ function withoutTypo(context: FixContext): Candidate<MessageIds>[] {
   const node = expectedIn(context.finding.node);
   const property = context.finding.quoted?.['property'];
   if (node.type !== T.Literal || typeof node.value !== 'string' || property === undefined) return [];
-  const spelling = nearSpelling(arrivalsAt(context), property, node.value);
+  const spelling = nearSpelling(errorsReachingTest(context), property, node.value);
   return spelling === undefined ? [] : spelled(node, spelling);
 }
 
@@ -183,6 +186,7 @@ function spellingOf(
   if (values.size !== 1 || typeof value !== type || typeof value === 'boolean' || value === undefined) {
     return undefined;
   }
+  // A value that unknown errors have too does not identify the row.
   const isShared = arrivals.some(
     (arrival) => arrival.row === 'unknown' && fieldAt(arrival, 0, property) === value,
   );
@@ -201,7 +205,7 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
   const member = comparison.left === node ? comparison.right : comparison.left;
   if (member.type !== T.MemberExpression || memberName(member) !== property || member.computed) return [];
 
-  const arrivals = arrivalsAt(context);
+  const arrivals = errorsReachingTest(context);
   // Keep the parentheses around the receiver.
   const dot = sourceCode.getTokenBefore(member.property);
   if (!dot) return [];
@@ -228,7 +232,10 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
   ];
 }
 
-/** Once the test no longer throws, the rest of its handler runs for the first time. */
+/**
+ * Reads the code from the client's real table. The test then stops throwing, so the rest of its handler runs
+ * for the first time.
+ */
 function realTable(context: FixContext): Candidate<MessageIds>[] {
   const handler = enclosingCatch(context.finding.node);
   const reaching = handler ? safetyOfReaching(context, [handler.body]) : RUNS_RECOVERY;

@@ -34,6 +34,7 @@ function canAwaitIn(fn: FunctionNode | undefined): boolean {
 
 function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   const { node } = context.finding;
+  // If the finding is at a callback, as in `records.forEach(async …)`, the call that gets it is fixed.
   const call = isFunction(node) && node.parent.type === T.CallExpression ? node.parent : node;
   if (call.type !== T.CallExpression) return [];
   const whole = chainEnd(call);
@@ -51,7 +52,8 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   const candidate = awaiting(context, call, place);
   if (!candidate) return [];
   const applicability = weakest(candidate.applicability ?? SAFE, safetyOfAwait(context, place));
-  if (fn?.async !== false) return [{ ...candidate, applicability }];
+  // The top level can await as it is.
+  if (!fn || fn.async) return [{ ...candidate, applicability }];
   const change = [inserted(fn.range[0], 'async '), ...candidate.change];
   return [{ change, messageId: 'makeAsync', applicability }];
 }
@@ -78,6 +80,7 @@ function awaiting(
     ? [inserted(start, 'await ('), inserted(whole.range[1], ')')]
     : [isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ')];
   const name = calledMethod(call)?.name;
+  // A call with `.then()` or `.catch()` gets no further guard.
   if (nextInChain(call)) return { change: wait, messageId: 'await' };
   if (name !== 'map' && name !== 'forEach') {
     return { change: [...wait, ...guardFor(context, call)], messageId: 'await' };

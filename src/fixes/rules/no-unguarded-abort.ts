@@ -6,7 +6,7 @@ import { awaitingStatement } from '../editing/statements.js';
 import { canBeGuarded } from '../preconditions/after-abort.js';
 import { isUnguarded } from '../preconditions/handlers.js';
 
-/** Logs the error of an abort, so that the handler goes on with its own. */
+/** Adds a `.catch()` that logs the abort's error, so that the handler goes on with the original error. */
 export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
   const { node } = context.finding;
   const handler = enclosingCatch(node);

@@ -43,6 +43,7 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   const defaults = [...(isPooled ? [] : defaultRecovery(context)), ...withRecoveryFlag(context)].flatMap(
     (fix) => named(fix.recovery === 'replaces' ? 'recoverByDefault' : 'makeDefault', [fix]),
   );
+  // The handler has a recovery that these errors miss, so only the fixes that extend it apply.
   if (detail === 'skipped' || detail === 'other-operation') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
   return [

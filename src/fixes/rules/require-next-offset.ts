@@ -23,6 +23,7 @@ export function nextOffset(context: FixContext): Candidate<'addOne'>[] {
     : globals.every((name) => isGlobalName(sourceCode, name, node));
   if (!canAdd) return [];
 
+  // `appended`: the code has `offset + 1` on a string, which appends a digit.
   const from = detail === 'appended' ? appendedTo(node.value) : node.value;
   if (!from) return [];
   const next = isNumber ? nextNumber(from) : nextDigits(from, hasBigInt);
@@ -41,9 +42,9 @@ function convertedIn(node: TSESTree.Node): TSESTree.Node | undefined {
 }
 
 /**
- * Whether an expression is `batch.lastOffset()`, the offset of the record that `eachMessage` gets, or that of
- * a parameter or loop variable whose `value` an earlier statement reads. Any other may be the next offset
- * already, and adding one would skip a record.
+ * Whether an expression is the offset of a record that has been processed. Any other may be the next offset
+ * already, and adding one would skip a record. These count: `batch.lastOffset()`, the offset of the record
+ * that `eachMessage` gets, and that of a parameter or loop variable whose `value` an earlier statement reads.
  */
 function isProcessed(context: FixContext, expression: TSESTree.Node): boolean {
   const { sourceCode, finding } = context;
@@ -54,14 +55,16 @@ function isProcessed(context: FixContext, expression: TSESTree.Node): boolean {
   let record: TSESTree.Node = node;
   while (record.type === T.MemberExpression && !record.computed) record = unwrapped(record.object);
   const declaration = variableOf(sourceCode, record)?.defs[0]?.node;
-  const isCurrent = isParameter(sourceCode, record) || declaration?.parent.parent?.type === T.ForOfStatement;
+  const isParameterOrLoopVariable =
+    isParameter(sourceCode, record) || declaration?.parent.parent?.type === T.ForOfStatement;
+  // A read in an `if`, such as `if (!message.value) …`, does not show that the record was processed.
   const earlier = statementsBefore(finding.call, 0).filter(({ type }) => type !== T.IfStatement);
   const readsValue = (use: TSESTree.Node): boolean =>
     lastNameOf(use.parent ?? use) === 'value' && earlier.some((statement) => contains(statement, use));
   return (
     lastNameOf(node) === 'offset' &&
     (isConsumerCallback(sourceCode, declaration) ||
-      (isCurrent && usesOf(sourceCode, record).some(readsValue)))
+      (isParameterOrLoopVariable && usesOf(sourceCode, record).some(readsValue)))
   );
 }
 

@@ -41,8 +41,10 @@ export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
   // If an outer variable has the same name, the `catch` probably aborts that one. Moving the begin would
   // declare the name twice.
   if (attempt && begin.handle && !isGlobalName(context.sourceCode, begin.handle.name, attempt)) return [];
-  const declared = beganBefore(context, begin);
-  return declared.length > 0 ? declared : [...abortedBefore(context, begin), ...wrappedInTry(context, begin)];
+  const movedBegin = beginMovedBeforeTry(context, begin);
+  return movedBegin.length > 0
+    ? movedBegin
+    : [...abortBeforeExits(context, begin), ...wrappedInTry(context, begin)];
 }
 
 /**
@@ -81,7 +83,10 @@ function beginningOf(context: FixContext): Beginning | undefined {
 }
 
 /** Moves the begin before the `try` whose `catch` uses the transaction. */
-function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginning): Candidate<MessageIds>[] {
+function beginMovedBeforeTry(
+  { sourceCode }: FixContext,
+  { statement, handle }: Beginning,
+): Candidate<MessageIds>[] {
   const attempt = statement.parent.parent;
   if (attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !statementListOf(attempt)) {
     return [];
@@ -99,7 +104,7 @@ function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginnin
 }
 
 /** Inserts an abort before each statement that leaves the block of the transaction while it is open. */
-function abortedBefore(
+function abortBeforeExits(
   context: FixContext,
   { statement, handle, abort }: Beginning,
 ): Candidate<MessageIds>[] {
@@ -120,15 +125,17 @@ function abortedBefore(
   const isFailure = (exit: Exit): boolean => exit.type === T.ThrowStatement || !!enclosingCatch(exit);
   // A normal exit after a send may lack a commit rather than an abort.
   const following = siblingsAfter(statement);
-  const sent = following.find((next) => operationsIn(context, next).length > 0)?.range[0] ?? Infinity;
+  const firstOperationAt =
+    following.find((next) => operationsIn(context, next).length > 0)?.range[0] ?? Infinity;
   const exits = exitsOf(following).filter(
-    (exit) => (isFailure(exit) || exit.range[0] < sent) && isOpenAt(exit) && !isCaught(exit),
+    (exit) => (isFailure(exit) || exit.range[0] < firstOperationAt) && isOpenAt(exit) && !isCaught(exit),
   );
   const change = exits.flatMap((exit) => {
     // The abort must not replace the error being handled or about to be thrown.
     const guard = isFailure(exit) ? guardOf(context, exit) : '';
     return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
   });
+  // An abort before a normal exit can reject where the function could not, so callers must be checked.
   const applicability = exits.every(isFailure) ? SAFE : UNKNOWN_CALLERS;
   return change.length > 0 ? [{ change, applicability, messageId: 'abortBefore' }] : [];
 }
@@ -153,6 +160,7 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   // In a new block, a `using` declaration would release its resource before the commit.
   if (work.some(isUsing) || sharesVariables(sourceCode, work, list.slice(end))) return [];
 
+  // Work with a `try` of its own is not wrapped in another, and only whole lines are indented.
   if (work.some(({ type }) => type === T.TryStatement) || !isFirstOnLine(sourceCode, first.range[0])) {
     return [];
   }

@@ -9,9 +9,10 @@ export function ownMethod({ finding, analysis }: FixContext): Candidate<'rename'
   const { node, detail, client, operation } = finding;
   if (detail !== 'foreign-method' || node.type !== T.CallExpression) return [];
   const callee = unwrapped(node.callee);
-  const stray = analysis.calleesAt(node).find((target) => target.kind === 'client');
-  if (callee.type !== T.MemberExpression || callee.computed || !stray) return [];
-  const { kind } = typeOf(stray.client, stray.type);
+  const foreignMethod = analysis.calleesAt(node).find((target) => target.kind === 'client');
+  if (callee.type !== T.MemberExpression || callee.computed || !foreignMethod) return [];
+  // The replacement must exist on the same kind of object, such as a producer or a transaction.
+  const { kind } = typeOf(foreignMethod.client, foreignMethod.type);
   const names = new Set(
     methodsOf(client, operation)
       .filter(({ on }) => on === kind)

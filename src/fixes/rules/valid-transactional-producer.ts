@@ -34,10 +34,11 @@ function isOptional(source: Source, expression: TSESTree.Node): boolean {
 }
 
 /**
- * Whether the options around a node may also serve plain sends, which the settings for transactions would
- * slow down or refuse.
+ * Whether the options around a node may also serve sends outside a transaction, which the settings for
+ * transactions would slow down or refuse. The signs are an optional id, or `acks: 0` or `acks: 1` in the
+ * file.
  */
-function mayBePlain(source: Source, node: TSESTree.Node): boolean {
+function mayServeNonTransactionalSends(source: Source, node: TSESTree.Node): boolean {
   const options = [...source.getAncestors(node), node].filter((outer) => outer.type === T.ObjectExpression);
   const id = options.map((object) => propertyNamed(object, 'transactionalId')).findLast(Boolean);
   const relaxesAcks = (option: TSESTree.Node): boolean =>
@@ -69,12 +70,13 @@ function allowsRetries(source: Source, creation: TSESTree.Node): boolean {
 /** Sets a producer option to the value that the client requires for transactions. */
 export function requiredSetting({ finding, sourceCode, target }: FixContext): Candidate<MessageIds>[] {
   const { node, detail, quoted } = finding;
-  if (mayBePlain(sourceCode, node)) return [];
+  if (mayServeNonTransactionalSends(sourceCode, node)) return [];
 
   // The finding lists several settings to add at once.
-  const all = quoted?.['settings'];
-  if (all !== undefined && node.type === T.ObjectExpression) {
-    const settings = target.syntax >= 2020 ? all : all.replace(/(-?\d+)n\b/, 'BigInt($1)');
+  const allSettings = quoted?.['settings'];
+  if (allSettings !== undefined && node.type === T.ObjectExpression) {
+    // A literal such as `-1n` needs ES2020.
+    const settings = target.syntax >= 2020 ? allSettings : allSettings.replace(/(-?\d+)n\b/, 'BigInt($1)');
     const change = appendedProperty(sourceCode, node, ...settings.split(', '));
     return [{ change, messageId: 'setAll', data: { settings } }];
   }

@@ -34,7 +34,7 @@ const jsonText = (value: object): string =>
   joinedLines(JSON.stringify(value, withoutInternals, 2).split('\n'));
 
 export function printResult(all: CheckResult, { format, patch, output, color }: PrintOptions, io: Io): void {
-  // A note that repeats a report is kept only for the programs that read it.
+  // A note that repeats a report is kept only in the JSON format.
   const notes = all.notes.filter(
     (note) =>
       !all.reports.some(({ file, message }) => file === note.file && message === note.message) &&
@@ -55,7 +55,7 @@ export function printResult(all: CheckResult, { format, patch, output, color }: 
     diff: () => (isPrinted ? printablePatch(patch, paint) : patch),
   }[format]();
   const isForReader = isPrinted && ['terminal', 'concise', 'github'].includes(format);
-  // Annotations are meant as commands, and have the errors already.
+  // `writeResult` would escape the workflow commands. The annotations already include the errors.
   if (isPrinted && format === 'github') {
     io.stdout.write(text);
   } else {

@@ -13,12 +13,13 @@ const messageOf = (text: string): { text: string } => ({
 
 function descriptorOf(name: string, { description = name, url }: Rule.RuleMetaData['docs'] = {}): object {
   const page = pageOf(name);
-  const why = /^## Why\n\n([^]*?)(?=^## )/m.exec(page)?.[1] ?? '';
-  const help = `${why}Run \`kafka-transactions rule ${name}\` for examples.`;
+  const whySection = /^## Why\n\n([^]*?)(?=^## )/m.exec(page)?.[1] ?? '';
+  const firstParagraph = /^\w.*(?:\n.+)*/m.exec(page)?.[0].replaceAll('\n', ' ');
+  const help = `${whySection}Run \`kafka-transactions rule ${name}\` for examples.`;
   return {
     id: `${NAMESPACE}/${name}`,
     shortDescription: { text: description },
-    fullDescription: messageOf(/^\w.*(?:\n.+)*/m.exec(page)?.[0].replaceAll('\n', ' ') ?? description),
+    fullDescription: messageOf(firstParagraph ?? description),
     help: { ...messageOf(help), markdown: help },
     ...(url?.startsWith('https:') && { helpUri: url }),
   };

@@ -15,6 +15,7 @@ export const countOf = (reports: readonly Report[], severity: Report['severity']
 export const uncheckedIn = ({ notes }: CheckResult): number =>
   notes.filter(({ kind }) => kind === UNCHECKED).length;
 
+/** The number of producers that stay in use after a failure. A note without a key counts as one. */
 const keptProducersIn = (notes: CheckResult['notes']): number =>
   new Set(notes.filter(({ kind }) => kind === KEPT_PRODUCER).map((note) => note.producerKey ?? note)).size;
 
@@ -34,6 +35,7 @@ function problemsText({
   const counts = (['error', 'warning'] as const)
     .filter((severity) => countOf(reports, severity) > 0)
     .map((severity) => counted(countOf(reports, severity), severity));
+  // "No problems" would contradict a note on a producer that may stay unusable.
   const noun = keptProducersIn(notes) > 0 ? 'errors' : 'problems';
   const none = hiddenWarnings > 0 ? 'No errors' : `No ${baselined > 0 ? 'new ' : ''}${noun}`;
   const parts = [

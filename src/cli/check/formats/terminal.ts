@@ -22,7 +22,7 @@ const INDENT = '  ';
 
 /** A wrapped text whose further lines are indented like its first. */
 const labelled = (label: string, text: string, width: number, paint: Paint): string[] =>
-  wrapped(text, width - label.length - 2).map(
+  wrapped(text, width - `${label}: `.length).map(
     (line, index) => `${index === 0 ? paint('strong', `${label}:`) : ' '.repeat(label.length + 1)} ${line}`,
   );
 
@@ -34,7 +34,9 @@ function headOf(report: Report, paint: Paint): string {
 
 function reportLines(report: Report, width: number, paint: Paint): string[] {
   const { problem, help, cause, trace, fix, suggestions, noFixReason } = report;
-  const suggestion = unsafeFixOf(report) ?? suggestions[0];
+  const unsafeFix = unsafeFixOf(report);
+  const suggestion = unsafeFix ?? suggestions[0];
+  const suggestionLabel = unsafeFix ? 'unsafe fix' : 'editor fix';
   const body = [
     ...wrapped(problem, width),
     ...sourceLines(report, width, paint),
@@ -42,14 +44,8 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
     ...(cause !== undefined && trace.length === 0 ? labelled('cause', cause, width, paint) : []),
     ...(help ? labelled('help', help, width, paint) : []),
     ...(fix ? labelled('autofix', fix.description, width, paint) : []),
-    ...(suggestion
-      ? labelled(
-          suggestion.tier === 'complete' ? 'unsafe fix' : 'editor fix',
-          suggestion.description,
-          width,
-          paint,
-        )
-      : []),
+    ...(suggestion ? labelled(suggestionLabel, suggestion.description, width, paint) : []),
+    // A reason is worth a line only if it says more than that no fix is known for such code.
     ...(noFixReason && !report.hasNoKnownFix ? labelled('no fix', noFixReason, width, paint) : []),
   ];
   return [headOf(report, paint), ...body.map((line) => INDENT + line)];
@@ -64,7 +60,7 @@ const noteParagraphs = (notes: readonly Note[], width: number, paint: Paint): st
 /** The steps for recreating a producer and for restarting a consumer, if some help asks for that. */
 function recoveryLines(all: readonly (Report | Note)[], width: number): string[] {
   const bulleted = (rule: string): string[] =>
-    wrapped(rule, width - INDENT.length - 2).map(
+    wrapped(rule, width - INDENT.length - '- '.length).map(
       (line, index) => `${INDENT}${index === 0 ? '-' : ' '} ${line}`,
     );
   const list = (heading: string, rules: readonly string[]): string[] => [
@@ -80,17 +76,26 @@ function recoveryLines(all: readonly (Report | Note)[], width: number): string[]
   ];
 }
 
-/** Each recipe once. A command has a line of its own and is never wrapped, so that it can be copied. */
+/**
+ * Lists the commands that print the recipes, each once, under their descriptions. A command has a line of its
+ * own and is never wrapped, so that it can be copied.
+ */
 function recipeLines(pointers: readonly Partial<RecipePointer>[], width: number): string[] {
-  const named = new Set<string>();
-  const commands = new Map<string, string[]>();
+  const listed = new Set<string>();
+  const commandsByDescription = new Map<string, string[]>();
   for (const { recipe, recipeCommand, recipeIsAlternative } of pointers) {
-    if (!recipe || !recipeCommand || recipeIsAlternative || named.has(recipeCommand)) continue;
-    named.add(recipeCommand);
+    if (!recipe || !recipeCommand || listed.has(recipeCommand)) continue;
+    // An alternative recipe does not show what the report's help asks for.
+    if (recipeIsAlternative) continue;
+    listed.add(recipeCommand);
+    // `recipe` is a description followed by the command: "For a publisher that …, run: COMMAND".
     const description = recipe.slice(0, -recipeCommand.length).trimEnd();
-    appendTo(commands, description, INDENT + withVisibleControls(recipeCommand));
+    appendTo(commandsByDescription, description, INDENT + withVisibleControls(recipeCommand));
   }
-  return [...commands].flatMap(([description, lines]) => [...wrapped(description, width), ...lines]);
+  return [...commandsByDescription].flatMap(([description, lines]) => [
+    ...wrapped(description, width),
+    ...lines,
+  ]);
 }
 
 /** The reports, the notes, and then the advice that they share. */

@@ -6,7 +6,7 @@ import { parseSourceFile, type SourceFile } from '../../source-file.js';
 import { suppressedReports } from '../../suppressed-reports.js';
 import type { Note, Report } from '../result.js';
 
-/** Whether a report says what a note does, because the note's rule is on. */
+/** Whether a report is that of a note's advisory rule, on the note's line. Both then say the same. */
 export const isReportOf = (
   note: Note,
   { file, line, rule }: Pick<Report, 'file' | 'line' | 'rule'>,

@@ -17,7 +17,7 @@ import { KEPT_PRODUCER, type Note } from '../result.js';
 
 const SEARCH_IS_CUT = ' Not every importer of this file was analysed, and one of them may recover.';
 
-/** No recipe suits a timer that shares its producer with other callers. */
+/** The recipe for each kind of caller. None suits a timer that shares its producer with other callers. */
 const RECIPES = {
   consumer: 'consumer',
   timer: 'outbox',
@@ -43,6 +43,7 @@ export const keptProducerNotes = (
       message: filledIn(joined(wording), placeholdersOf(kept, realPathOf(context.cwd))),
       asWarning: { rule: 'no-unrecovered-producer', column: node.loc.start.column + 1 },
       producerKey: producer,
+      // The steps for recreating a producer do not apply to a consumer.
       ...(calledBy !== 'consumer' && { recreate: producerApiOf(client) }),
       ...(recipe && recipePointer(recipe, client, file, invocation)),
     };

@@ -34,10 +34,14 @@ export interface CallerNote {
 /** The files of a run of `check`. */
 export interface CheckedFiles {
   readonly has: (file: string) => boolean;
+  /** A line as it is printed: `src/orders.ts:23`. */
   readonly spell: (at: FileLine) => string;
 }
 
-/** Groups the calls of each function that need the same check. The group's note is at that function. */
+/**
+ * Groups the calls of each function that need the same check by the user. The note on several calls is placed
+ * at that function, if its file is in the run. Any other note is placed at the first call.
+ */
 function groupsOf<Call extends UncheckedCall>(
   calls: readonly Call[],
   files: CheckedFiles,

@@ -26,13 +26,14 @@ const decoratorsOf = (node: { readonly decorators?: TSESTree.Decorator[] }): TSE
   node.decorators ?? [];
 
 /**
- * Whether a decorator only declares something to a framework. A package that decorates the class too is taken
- * for one.
+ * Whether a decorator only declares something to a framework, and so does not repeat the method. A package
+ * that also decorates the class is taken for a framework.
  */
 function isDeclaration(source: Source, member: Member, name: string, specifier: string): boolean {
   if (RETRYING.test(`${specifier} ${name}`)) return false;
   return (
     DECLARING.test(name) ||
+    // This takes `package:export`. Only the package matters here.
     isNonBlockingMiddleware(`${specifier}:`) ||
     decoratorsOf(member.parent.parent).some(
       ({ expression }) => importedFrom(source, expression) === specifier,

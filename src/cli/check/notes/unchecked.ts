@@ -52,13 +52,16 @@ const isLinkedTo = ({ file, root }: RunFile, target: string): boolean =>
 export class UncheckedNotes {
   readonly #untraced: UncheckedTransaction[] = [];
   readonly #decorators: Note[] = [];
+  /** The files whose imports are followed: those of a Kafka project with the setting `crossFile`. */
   readonly #importers: RunFile[] = [];
+  /** Every file of the run, by its real path. */
   readonly #places = new Map<string, RunFile>();
   readonly files = new Map<string, ExaminedFile>();
   /**
-   * The lines of the calls that lead to a transaction whose work was not seen. Complete after {@link notes}.
+   * The lines, as `name:line`, of the calls that lead to a transaction whose work the analysis did not see.
+   * It is filled by {@link notes}.
    */
-  readonly lost = new Set<string>();
+  readonly unseenWorkLines = new Set<string>();
 
   /** @param linted - The file as it was analysed, if it was. */
   add(source: SourceFile, linted?: ParsedFile): void {
@@ -101,12 +104,12 @@ export class UncheckedNotes {
   #untracedCallNotes(
     begins: readonly Begin[],
     followed: ReadonlySet<string>,
-    isUnnoted: (name: string) => boolean,
+    hasNoNote: (name: string) => boolean,
   ): Note[] {
     const sources = new Map(this.#importers.map((place) => [place.file, place]));
     const searched = new Map(this.#importers.map((place) => [place.file, searchedFileOf(place)]));
     const all = unfollowedCalls(searched, begins, followed).filter(({ at }) =>
-      isUnnoted(sources.get(at.file)?.name ?? ''),
+      hasNoNote(sources.get(at.file)?.name ?? ''),
     );
     const harmful = all.flatMap(({ at, name, target }) => {
       const source = sources.get(at.file)?.source;
@@ -132,7 +135,7 @@ export class UncheckedNotes {
     const followed = new Set(footprints.flatMap((footprint) => [...footprint.followed]));
     const unreadable = unreadableWrapperNotes(this.#importers, footprints);
     const { found, lost } = uncheckedTransactionsIn(this.files, this.#untraced);
-    for (const call of lost) this.lost.add(this.#spell(call));
+    for (const call of lost) this.unseenWorkLines.add(this.#spell(call));
     const notes = found.flatMap(({ at, cause, specifier = '' }) => {
       // A package that cannot be read has one note for all of its transactions.
       if (unreadable.has(splitSpecifier(specifier)?.name ?? '')) return [];
@@ -140,20 +143,23 @@ export class UncheckedNotes {
       return this.#note(at, isOfOwnTransaction(cause) ? { ...cause, asWarning } : cause);
     });
 
-    const cut = footprints.flatMap(({ unsearched }) => unsearched);
-    notes.push(...this.#callerNotes(stepLimitNotes(cut, this.#checked)));
+    const overStepLimit = footprints.flatMap(({ unsearched }) => unsearched);
+    notes.push(...this.#callerNotes(stepLimitNotes(overStepLimit, this.#checked)));
+    // These notes are about the unchecked callers of a transaction, so the run must have found one.
     if (begins.length > 0) {
-      const isUnnoted = (name: string): boolean =>
+      const hasNoNote = (name: string): boolean =>
         !notes.some(({ file }) => file === name) &&
-        !cut.some(({ at }) => this.#places.get(at.file)?.name === name);
-      const unnoted = [...this.#places.values()].filter(({ name }) => isUnnoted(name) && !isComponent(name));
-      notes.push(...unresolvedImportNotes(unnoted, begins));
-      notes.push(...this.#untracedCallNotes(begins, followed, isUnnoted));
+        !overStepLimit.some(({ at }) => this.#places.get(at.file)?.name === name);
+      const withoutNote = [...this.#places.values()].filter(
+        ({ name }) => hasNoNote(name) && !isComponent(name),
+      );
+      notes.push(...unresolvedImportNotes(withoutNote, begins));
+      notes.push(...this.#untracedCallNotes(begins, followed, hasNoNote));
     }
     notes.push(...this.#decorators, ...unsearchedImporterNotes(this.#importers));
     notes.push(...silentPackageNotes(this.#places, begins, followed, [...unreadable.values(), ...notes]));
 
-    // The notes on a function's callers share its place, but each asks for another check.
+    // Keep one note for each place. Step-limit notes can share a place and ask for different checks.
     const identityOf = (note: Note): string =>
       notePlace(note) + (note.reason === 'step-limit' ? note.message : '');
     return [...unreadable.values(), ...new Map(notes.map((note) => [identityOf(note), note])).values()];

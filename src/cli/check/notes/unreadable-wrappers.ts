@@ -22,8 +22,8 @@ import { unreadableWrapper } from '../../../analysis/results/notes/unchecked-cau
 import { lineOfImport, type RunFile } from '../run-file.js';
 
 /**
- * Whether a file, or one that it imports, mentions transactions. For a damaged package, any of its files may,
- * or none is left.
+ * Whether a file, or one that it imports, mentions transactions. If the file is a package's manifest, or is
+ * empty or missing, the whole package is searched. With no file to search, the answer is yes.
  */
 function mayHaveTransactions(file: string): boolean {
   const folder = installedPackageOf(file);
@@ -49,24 +49,23 @@ export function unreadableWrapperNotes(
   const hasTransactions = onceByKey(mayHaveTransactions);
   const searched = new Set<string>();
 
-  /** Also looks into the wrappers that a wrapper imports. */
+  /** The unreadable file behind an import, in its package or in a wrapper which that package imports. */
   function unreadableFor(specifier: string, file: string, root: string): UnreadableFile | undefined {
     const target = resolveSpecifier(specifier, file, root);
     // A package such as a compression codec depends on a client too, but hides no transaction.
     if (target.kind === 'package' && target.unread) {
-      return target.unread.obstacle === 'archived' || hasTransactions(target.unread.file)
-        ? target.unread
-        : undefined;
+      const mayHideTransaction = target.unread.obstacle === 'archived' || hasTransactions(target.unread.file);
+      return mayHideTransaction ? target.unread : undefined;
     }
     if (target.kind !== 'file' || isOwnPath(target.file, root) || searched.has(target.file)) return undefined;
     searched.add(target.file);
     const needed = unread.find((other) => installedPackageOf(other.file) === installedPackageOf(target.file));
     if (needed) return needed;
     return filesBehind(target.file).flatMap((inner) =>
-      scanFile(inner).imports.flatMap(
-        (imported) =>
-          (splitSpecifier(imported.specifier) && unreadableFor(imported.specifier, inner, root)) ?? [],
-      ),
+      scanFile(inner).imports.flatMap((imported) => {
+        const namesPackage = splitSpecifier(imported.specifier) !== undefined;
+        return namesPackage ? (unreadableFor(imported.specifier, inner, root) ?? []) : [];
+      }),
     )[0];
   }
 

@@ -58,22 +58,24 @@ function possibleTargetsOf(
 ): Publisher[] {
   const name = splitSpecifier(specifier)?.name;
   if (specifier.startsWith('.')) return [];
-  const members = publishers.filter(({ packageName }) => name !== undefined && packageName === name);
+  const inNamedPackage = publishers.filter(({ packageName }) => name !== undefined && packageName === name);
   if (target.kind !== 'package') {
     if (!isMissing(target)) return [];
-    return members.length > 0 ? members : [...publishers];
+    return inNamedPackage.length > 0 ? inNamedPackage : [...publishers];
   }
 
   if (name === undefined || target.unread || isBuiltin(specifier) || isClientPackage(target.name)) return [];
-  if (members.length === 0 && declaredRange(file, name) !== undefined) return [];
+  // A declared dependency that is not installed, and is no package of this project, is a real package.
+  if (inNamedPackage.length === 0 && declaredRange(file, name) !== undefined) return [];
   if (installedFolderOf(name, dirname(file)) !== undefined) return [];
   // An alias such as `@app/kafka` looks like a package that nobody has declared.
-  return members.length > 0 ? members : publishers.filter(() => specifier.includes('/'));
+  return inNamedPackage.length > 0 ? inNamedPackage : publishers.filter(() => specifier.includes('/'));
 }
 
 /**
- * Whether an import spells the publisher's path after an alias, as `$lib/server/orders` does. Its package's
- * name, its file's name or one of its exports count only if the importer also uses a transacting function.
+ * Whether an import seems to mean a publisher's file. It does if it spells the path after an alias, as
+ * `$lib/server/orders` does. A match of only the package's name, the file's name or an export is weaker. The
+ * importer must then also seem to call one of the publisher's functions.
  */
 function seemsToName(
   { specifier, names = [] }: ScannedImport,

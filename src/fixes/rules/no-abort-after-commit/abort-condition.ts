@@ -54,9 +54,10 @@ const COMMIT_ERROR_TESTS: Readonly<Record<ClientId, CommitErrorTests | undefined
 export function abortConditionOf(context: FixContext, abort: TSESTree.Node): AbortCondition | undefined {
   const { finding, sourceCode } = context;
   const commit = finding.related ?? finding.call;
+  // These clients may need a second commit or an abort after a failed commit, so the fix must handle both.
   if (!profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd) {
-    const resumption = resumed(context, commit);
-    return resumption && flagged(context, abort, commit, resumption);
+    const resumption = commitResumption(context, commit);
+    return resumption && conditionWithFlag(context, abort, commit, resumption);
   }
 
   // The receiver is evaluated twice, so it must not contain a call. Its text ends with the `.` or `?.`.
@@ -68,9 +69,9 @@ export function abortConditionOf(context: FixContext, abort: TSESTree.Node): Abo
   const receiver = isPath && sourceCode.text.slice(callee.range[0], callee.property.range[0]);
   // Unless the code shows the client, a change cannot rely on `isActive()`: Confluent's stays true.
   const isKnown = finding.client === clientOf(context);
-  const canAsk =
+  const canCallIsActive =
     receiver && isKnown && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode);
-  if (!canAsk) return flagged(context, abort, commit, []);
+  if (!canCallIsActive) return conditionWithFlag(context, abort, commit, []);
   return { test: `${receiver}isActive()`, change: [], resumes: false };
 }
 
@@ -89,7 +90,7 @@ const hidesIsActive = oncePer((source: Source): boolean =>
  * Declares a flag before the statement that holds both the commit and the abort, and clears it before the
  * commit.
  */
-function flagged(
+function conditionWithFlag(
   context: FixContext,
   abort: TSESTree.Node,
   commit: TSESTree.Node,
@@ -107,9 +108,9 @@ function flagged(
     sourceCode.visitorKeys,
     (node) => isLoop(node) && contains(node, commit),
   );
-  if (isRepeated || analysis.operationsAt(commit).size > 1 || !isGlobalName(sourceCode, FLAG, commit)) {
-    return undefined;
-  }
+  if (isRepeated || analysis.operationsAt(commit).size > 1) return undefined;
+  // The program already has a variable with the flag's name.
+  if (!isGlobalName(sourceCode, FLAG, commit)) return undefined;
   const change = [
     ...prepended(sourceCode, whole, `let ${FLAG} = true`),
     ...prepended(sourceCode, statement, `${FLAG} = false`),
@@ -121,7 +122,7 @@ function flagged(
  * Adds a `.catch()` to the commit that repeats it once after a timeout, and sets the flag again if the error
  * requires an abort.
  */
-function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined {
+function commitResumption(context: FixContext, commit: TSESTree.Node): Change | undefined {
   const { sourceCode, target } = context;
   const tests = COMMIT_ERROR_TESTS[clientOf(context)];
   // A consumer must exit after a failed commit. Resuming it would be a detour that the user has to delete

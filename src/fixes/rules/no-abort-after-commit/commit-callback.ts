@@ -42,13 +42,13 @@ export function abortIfRequired(context: FixContext, commit: TSESTree.Node): Can
   if (!report) return [];
   const test = `${error.name}.isTxnRequiresAbort`;
   const guard = conditional(sourceCode, `!${test}`, `return ${sourceCode.getText(report)}`);
-  const isAnnounced = mentionsRollback(sourceCode, statementsBefore(statement, error.range[1]));
+  const mentionsAbortEarlier = mentionsRollback(sourceCode, statementsBefore(statement, error.range[1]));
   return [
     {
       change: prepended(sourceCode, statement, guard),
       messageId: 'checkActive',
       data: { test },
-      applicability: isAnnounced ? MENTIONS_ABORT : NEEDS_REVIEW,
+      applicability: mentionsAbortEarlier ? MENTIONS_ABORT : NEEDS_REVIEW,
     },
   ];
 }
@@ -72,12 +72,12 @@ function errorReportIn(
   const last = lastExpression(callback);
   if (!last || callback.async || hasOwnThis(sourceCode, callback)) return undefined;
   const usesError = (code: TSESTree.Node): boolean => namesIn(sourceCode, code).has(errorName);
-  const needsAbort =
+  const dependsOnAbort =
     sharesVariables(sourceCode, [callback], [last]) ||
     mentionsRollback(sourceCode, [last]) ||
     operationsIn(context, last).some((operation) => operation !== 'close');
   const skipsOnlyLogs = statementsBefore(last, callback.range[0]).every(
     (statement) => onlyAbortsAndLogs(context, statement) && !usesError(statement),
   );
-  return usesError(last) && !needsAbort && skipsOnlyLogs ? last : undefined;
+  return usesError(last) && !dependsOnAbort && skipsOnlyLogs ? last : undefined;
 }

@@ -50,8 +50,8 @@ export interface LateAbort {
   readonly statement: TSESTree.Statement;
   readonly condition: AbortCondition;
   /**
-   * A failure of the abort is thrown. So in the unchanged code, the statements after it do not run after a
-   * commit.
+   * Whether the abort's failure is thrown. An abort after a commit fails, so the unchanged code then never
+   * reaches the statements after it.
    */
   readonly mayThrow: boolean;
   /** The tier for no longer running the abort's own error handler after a failed commit. */
@@ -116,13 +116,14 @@ function statementToSkip(
 }
 
 export function lateAbortOf(context: FixContext): LateAbort | undefined {
-  const { node, offender = node, call, related = call } = context.finding;
-  // A helper that does more than abort must still be called.
+  const { node, offender = node, call, related: commit = call } = context.finding;
+  // `node` may call a helper that contains the abort (`offender`). One that does more must still be called.
   const abort = onlyAbortsAndLogs(context, node) ? node : offender;
   const abortStatement = awaitingStatement(chainEnd(abort)) ?? discardOf(chainEnd(abort));
   if (abortStatement?.type !== T.ExpressionStatement) return undefined;
   const attempt = enclosingTry(abortStatement);
-  const guard = attempt && !contains(attempt.block, related) ? attempt : undefined;
+  // A `try` is the abort's own only if it does not also hold the commit.
+  const guard = attempt && !contains(attempt.block, commit) ? attempt : undefined;
   const onFailure = guard?.handler ?? rejectionHandlerOf(chainEnd(abort));
   if (onFailure && !canSkipHandler(context, onFailure)) return undefined;
   if (!canSkipChain(context, abort, onFailure)) return undefined;
@@ -142,7 +143,7 @@ export function lateAbortOf(context: FixContext): LateAbort | undefined {
  *
  * @param edits - Other edits of the handler, such as a guard for the abort.
  */
-export function skipping(source: Source, { statement, condition }: LateAbort, edits: Change = []): Change {
+export function abortOnlyIf(source: Source, { statement, condition }: LateAbort, edits: Change = []): Change {
   const { test, change } = condition;
   const { loc } = statement;
   // A comment at the end of the line stays with the abort.
@@ -151,22 +152,22 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
   // An abort that is alone in an `if` gets its condition added to that test.
   if (outer?.type === T.IfStatement && !outer.alternate) {
     const old = outer.test;
-    const isLoose =
+    const needsParentheses =
       old.type === T.LogicalExpression
         ? old.operator !== '&&'
         : hasType(old, [T.ConditionalExpression, T.AssignmentExpression]);
     return [
       ...change,
       ...edits,
-      replaced(old.range, ...(isLoose ? ['(', old.range, ')'] : [old.range]), ` && ${test}`),
+      replaced(old.range, ...(needsParentheses ? ['(', old.range, ')'] : [old.range]), ` && ${test}`),
     ];
   }
 
   const inside = edits.filter((edit) => range[0] < edit.range[0] && edit.range[1] <= range[1]);
-  const isAlone =
+  const hasOwnLines =
     range[1] > statement.range[1] ||
     (isFirstOnLine(source, range[0]) && source.getTokenAfter(statement)?.loc.start.line !== loc.end.line);
-  const block = isAlone
+  const block = hasOwnLines
     ? inBlock(source, range, inside)
     : ['{ ', ...moved(source, range, indentAt(source, range[0]), inside), ' }'];
   const pieces = [`if (${test}) `, ...block];
@@ -176,9 +177,9 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
 }
 
 /** The `catch` that gets the commit's error and leads to the abort. */
-export function handlerOf({ node, related = node }: Finding): TSESTree.CatchClause | undefined {
+export function handlerOf({ node, related: commit = node }: Finding): TSESTree.CatchClause | undefined {
   let handler = enclosingCatch(node);
-  while (handler && !contains(handler.parent.block, related)) handler = enclosingCatch(handler.parent);
+  while (handler && !contains(handler.parent.block, commit)) handler = enclosingCatch(handler.parent);
   return handler;
 }
 
@@ -191,11 +192,11 @@ export function conditionalAbort(
   if (!abort) return [];
   const { test, resumes } = abort.condition;
   const handler = handlerOf(finding);
-  // Where the commit is all that can fail, the abort could never run again.
+  // If only the commit can fail, as in `commit().catch(abort)`, the changed code would never abort.
   const { call, related: commit = call } = finding;
-  const isCommitAlone =
-    handler?.parent.block.body.every((statement) => statement === awaitingStatement(commit)) ??
-    contains(chainEnd(commit), finding.node);
+  const isCommitAlone = handler
+    ? handler.parent.block.body.every((statement) => statement === awaitingStatement(commit))
+    : contains(chainEnd(commit), finding.node);
   if (isCommitAlone && !resumes) return [];
 
   // In the unchanged code the abort throws after a failed commit, so the rest of the handler does not run.
@@ -203,16 +204,17 @@ export function conditionalAbort(
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
   const ofWording = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : SAFE;
   const ofRest = endsHandler ? safetyOfRunning(context, handler, rest) : ofWording;
+  // The rest of the handler must not follow a failed commit, so throw where the abort did.
   if (endsHandler && ofRest.tier === 'none') {
     return limited(
-      throwing(context, abort, handler),
+      rethrowBeforeAbort(context, abort, handler),
       weakest(abort.applicability, safetyOfSkipping(context, handler, rest)),
     );
   }
   // The abort's failure must not hide the error being handled.
   const needsGuard = endsHandler && isUnguarded(finding.node);
   const applicability = weakest(abort.applicability, ofRest, needsGuard ? LOGS_ABORT_ERROR : SAFE);
-  const change = skipping(sourceCode, abort, needsGuard ? guarded(context, finding.node) : []);
+  const change = abortOnlyIf(sourceCode, abort, needsGuard ? guarded(context, finding.node) : []);
   return [{ change, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } }];
 }
 
@@ -220,7 +222,7 @@ export function conditionalAbort(
  * Adds `if (!tx.isActive()) throw error` before the abort, for a handler whose rest must not follow a failed
  * commit. The abort would have thrown there, so the same statements run as before.
  */
-function throwing(
+function rethrowBeforeAbort(
   { sourceCode: source }: FixContext,
   { statement, condition }: LateAbort,
   handler: TSESTree.CatchClause,
@@ -229,6 +231,7 @@ function throwing(
   if (!named || !contains(handler, statement)) return [];
   const { name, binding } = named;
   const { test, resumes } = condition;
+  // `tx?.isActive()` is undefined if the transaction has not begun, and that must not rethrow.
   const isEnded = test.includes('?.') ? `${test} === false` : `!${test}`;
   const change = [
     ...condition.change,
@@ -237,6 +240,9 @@ function throwing(
   ];
   return [{ change, messageId: resumes ? 'resumeCommit' : 'rethrowEnded', data: { name } }];
 }
+
+/** The name of a handler's parameter, or an empty string if it has none. */
+const parameterNameOf = (param: TSESTree.Node | null): string => (param && lastNameOf(param)) ?? '';
 
 /**
  * The tier of a fix that lets the rest of a handler follow a failed commit. The handler must still report
@@ -247,7 +253,7 @@ function safetyOfRunning(
   { param, body }: TSESTree.CatchClause,
   rest: StatementList,
 ): Applicability {
-  const error = lastNameOf(param ?? body) ?? '';
+  const error = parameterNameOf(param);
   if (alwaysLeaves(body)) {
     const reportsFailure = exitsOf(body.body).every((exit) => 'argument' in exit && exit.argument !== null);
     return reportsFailure ? safetyAfterCommit(context, rest, error) : ASSUMES_ABORT;
@@ -260,12 +266,12 @@ function safetyOfRunning(
 /** The tier of a rethrow above the rest of a handler. It must not skip a log line, a metric or a response. */
 function safetyOfSkipping(
   context: FixContext,
-  { param, body }: TSESTree.CatchClause,
+  { param }: TSESTree.CatchClause,
   rest: StatementList,
 ): Applicability {
   const reportsFailure = (statement: TSESTree.Node): boolean =>
     mayDo(context, statement, 'log', 'record') ||
-    isResponse(context.sourceCode, statement, lastNameOf(param ?? body) ?? '');
+    isResponse(context.sourceCode, statement, parameterNameOf(param));
   if (rest.some(reportsFailure)) return ASSUMES_ABORT;
   return rest.every((statement) => doesOnly(context, statement, 'compute', 'sleep')) ? SAFE : SKIPS_HANDLER;
 }

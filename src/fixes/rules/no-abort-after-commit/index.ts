@@ -55,13 +55,14 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
 }
 
 /**
- * A caller's handler used to get the error of the failed abort, and now gets the commit's. If it tests the
- * error, it may now retry a commit that has succeeded.
+ * With this fix, a caller's handler gets the commit's error in place of the failed abort's. If it tests the
+ * error, it may then retry a commit that has succeeded.
  */
 function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefined): Applicability {
   if (!attempt || !isUnguarded(context.finding.node)) return SAFE;
   const mayRecover = [...context.analysis.errorTests].some(([test, { sources }]) => {
     const testsErrorOfAttempt = sources.some(({ node }) => contains(attempt, node));
+    // Only a test in a caller counts, and not one that the `try` statement itself runs.
     if (!testsErrorOfAttempt || reaches(context, attempt, (node) => node === test)) return false;
     const handler = enclosingCatch(test);
     return !handler || safetyOfReaching(context, [handler.body]) !== SAFE;
@@ -103,6 +104,7 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
   if (!statement || !attempt?.handler || attempt.finalizer || !statementListOf(attempt)) return [];
   const { block, handler } = attempt;
   const index = block.body.indexOf(statement);
+  // A commit that is nested (-1) cannot move, and one that comes first (0) would leave the `try` empty.
   if (index < 1 || !onlyAborts(context, handler)) return [];
   if (!doesOnly(context, commit, ...PASSIVE, 'abort', 'commit')) return [];
 

@@ -7,7 +7,7 @@ import { limited, type Candidate, type FixContext } from '../../candidate.js';
 import { rethrown } from '../../editing/rethrow.js';
 import { restAfter } from '../../preconditions/after-abort.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
-import { handlerOf, lateAbortOf, skipping } from './conditional-abort.js';
+import { abortOnlyIf, handlerOf, lateAbortOf } from './conditional-abort.js';
 
 export type WholeHandlerIds = 'checkActiveAndRethrow' | 'resumeAndRethrow';
 
@@ -16,19 +16,19 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
   const { finding, reported, sourceCode } = context;
   const handler = finding.kind === 'swallowed' ? finding.node : handlerOf(finding);
   const swallowed = reported.find(({ kind, node }) => kind === 'swallowed' && node === handler);
-  const late =
+  const abortAfterCommit =
     swallowed &&
     reported.find((other) => other.kind === 'abort-after-commit' && handlerOf(other) === handler);
-  const abort = late && lateAbortOf({ ...context, finding: late });
-  if (!abort || (finding !== late && finding !== swallowed)) return [];
+  const abort = abortAfterCommit && lateAbortOf({ ...context, finding: abortAfterCommit });
+  if (!abort || (finding !== abortAfterCommit && finding !== swallowed)) return [];
 
   const { test, resumes } = abort.condition;
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement));
   return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : abort.applicability).map(
     (rethrow) => ({
       ...rethrow,
-      change: skipping(sourceCode, abort, rethrow.change),
-      resolves: [swallowed, late],
+      change: abortOnlyIf(sourceCode, abort, rethrow.change),
+      resolves: [swallowed, abortAfterCommit],
       followUps: {},
       messageId: resumes ? 'resumeAndRethrow' : 'checkActiveAndRethrow',
       data: { ...rethrow.data, test },
