@@ -3,7 +3,7 @@ import type { Row } from '../taxonomy/rows.js';
 import { constantsOf, profiles, spellingsOf, type Spellings } from './index.js';
 import type { ClientId } from './profile.js';
 
-/** A row that an error name or code refers to. */
+/** A row of the taxonomy that an error name or code refers to. */
 export interface Called {
   readonly row: RowId;
   /** Where the name is used: in Java, in Kafka's protocol, or in a field of a client's errors. */
@@ -60,9 +60,7 @@ export function rowsCalled(text: string): readonly Called[] {
   return [...new Set(matches.map(([, called]) => called))];
 }
 
-/**
- * Every name that {@link rowsCalled} knows. A number is close to other numbers by chance, and is left out.
- */
+/** Every name that {@link rowsCalled} knows, without the numeric codes. */
 export const knownNames = (): readonly string[] => [
   ...new Set(allNames().flatMap(([name]) => (typeof name === 'string' && !/^-?\d+$/.test(name) ? name : []))),
 ];

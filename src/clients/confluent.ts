@@ -19,7 +19,7 @@ import { librdkafkaVariants, rdkafka, RDKAFKA_TYPE_EXPORTS } from './rdkafka.js'
 
 /* The KafkaJS API of Confluent's package. Sources: paths in @confluentinc/kafka-javascript 1.10.1. */
 
-/** Classes by superclass. Source: lib/kafkajs/_error.js. */
+/** The superclass of each error class. Source: lib/kafkajs/_error.js. */
 const SUPERS = {
   KafkaJSError: 'Error',
   KafkaJSPartialMessageError: 'KafkaJSError',
@@ -86,6 +86,7 @@ function kafkaJSError(code: number, name = classOf(code)): ErrorLayer {
 
 /** An error of the callback API as the promise API rejects with it. */
 function converted(found: ErrorVariant): readonly ErrorVariant[] {
+  // Only the unknown error has `open` fields, and it has no code to convert.
   if (found.open !== undefined) return [found];
   const { code } = found.layers[0].fields;
   if (typeof code !== 'number' || code === NEVER_SETTLES) return [];
@@ -114,7 +115,7 @@ const SERIALIZATION: readonly ErrorVariant[] = [
 const BEFORE_1_11 = '<1.11.0-0';
 const SINCE_1_11 = '>=1.11.0-0';
 
-/** The errors that only some releases raise. An error of any shape belongs to all. */
+/** Limits variants to a range of releases. The unknown error, whose fields are `open`, belongs to all. */
 const onlyIn = (releases: string, variants: readonly ErrorVariant[]): readonly ErrorVariant[] =>
   variants.map((variant) => (variant.open ? variant : { ...variant, releases }));
 
@@ -155,16 +156,16 @@ const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
 
 const variantsOfOperation = onceByKey((operation: Operation) => withoutDuplicates(VARIANTS[operation]()));
 
-/** A member of another profile, with its type names qualified. */
-function foreign(member: Member): Member {
-  const abroad = (name: string) => (name === 'this' ? name : `rdkafka:${name}`);
+/** A member of the `rdkafka` profile, with that profile's prefix on its type names. */
+function fromRdkafka(member: Member): Member {
+  const qualified = (name: string) => (name === 'this' ? name : `rdkafka:${name}`);
   switch (member.is) {
     case 'method':
-      return member.returns === undefined ? member : { ...member, returns: abroad(member.returns) };
+      return member.returns === undefined ? member : { ...member, returns: qualified(member.returns) };
     case 'value':
-      return { ...member, type: abroad(member.type) };
+      return { ...member, type: qualified(member.type) };
     case 'class':
-      return { ...member, constructs: abroad(member.constructs) };
+      return { ...member, constructs: qualified(member.constructs) };
     default:
       return member;
   }
@@ -184,7 +185,7 @@ const TYPES = {
       ...Object.fromEntries(
         Object.entries(rdkafka.types['namespace']?.members ?? {}).map(([name, member]) => [
           name,
-          foreign(member),
+          fromRdkafka(member),
         ]),
       ),
       RdKafka: { is: 'value', type: 'rdkafka:namespace' },

@@ -56,8 +56,7 @@ const packageOf = (specifier: string): string =>
 const NOTHING_KNOWN: ApiType = { kind: 'other', members: {} };
 
 /**
- * The client and the name in its own profile that a type name stands for: `kafkajs:producer` is another
- * profile's.
+ * Splits a type name such as `kafkajs:producer` into its client and name. Without a prefix, it is `client`'s.
  */
 export function resolveTypeName(client: ClientId, name: TypeName): { client: ClientId; name: TypeName } {
   const colon = name.indexOf(':');
@@ -176,9 +175,11 @@ const layersOfRow = (row: RowId, client: ClientId): readonly ErrorLayer[] => lay
  */
 export const spellingsOf = (row: RowId, client: ClientId): Spellings => spellingsByClient(client)(row);
 
-const spellingsByClient = onceByKey((client: ClientId) => onceByKey((row: RowId) => spelled(row, client)));
+const spellingsByClient = onceByKey((client: ClientId) =>
+  onceByKey((row: RowId) => collectSpellings(row, client)),
+);
 
-function spelled(row: RowId, client: ClientId): Spellings {
+function collectSpellings(row: RowId, client: ClientId): Spellings {
   const layers = layersOfRow(row, client);
   const valuesOf = (field: string) => [
     ...new Set(layers.map(({ fields }) => fields[field]).filter((value) => value !== undefined)),

@@ -17,7 +17,7 @@ const METHODS: Partial<Record<Operation, readonly string[]>> = JAVA_METHODS;
 const javaMembersOf = (operation: Operation): [string, MethodMember][] =>
   (METHODS[operation] ?? []).map((name) => [name, operation === 'send' ? send : promise(operation)]);
 
-/** Nothing is known of such a producer's package or settings. */
+/** The common fields of these profiles: nothing is known of the producer's package or settings. */
 const UNPACKAGED = {
   versions: [],
   modules: {},

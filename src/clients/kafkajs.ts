@@ -23,7 +23,7 @@ import type {
 
 /* All sources in this file are paths in kafkajs 2.2.4 unless they say otherwise. */
 
-/** Classes by superclass. Source: src/errors.js; the package exports all of them (index.js). */
+/** The superclass of each error class. Source: src/errors.js; the package exports all of them (index.js). */
 const SUPERS = {
   KafkaJSError: 'Error',
   KafkaJSNonRetriableError: 'KafkaJSError',
@@ -134,8 +134,8 @@ const DOWNGRADED_TO: Partial<Record<RowId, RowId>> = {
 };
 
 /**
- * Answers to a member id, a generation or a topic id, none of which kafkajs's versions of Produce and
- * TxnOffsetCommit carry.
+ * Errors that a broker never gives to kafkajs. They concern a member id, a generation or a topic id, and
+ * kafkajs's versions of Produce and TxnOffsetCommit carry none of those.
  */
 const NEVER_ANSWERED: readonly RowId[] = [
   'FencedInstanceIdException',
@@ -219,8 +219,8 @@ function fromBegin(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
 }
 
 /**
- * src/producer/eosManager/index.js, COMMIT_RETRIABLE_PROTOCOL_ERRORS: of its types only this one exists in
- * the client's own table, which has the older names of the others.
+ * src/producer/eosManager/index.js, COMMIT_RETRIABLE_PROTOCOL_ERRORS: only this error is retried. The others
+ * in that list never match, because the client's table of errors has older names for them.
  */
 function fromSendOffsets(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   return error.fields['type'] === 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -228,7 +228,9 @@ function fromSendOffsets(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
     : fromCoordinator(row, error);
 }
 
-const ARRIVALS: Readonly<Record<Operation, (row: Row, error: ErrorLayer) => readonly ErrorVariant[]>> = {
+const VARIANTS_BY_OPERATION: Readonly<
+  Record<Operation, (row: Row, error: ErrorLayer) => readonly ErrorVariant[]>
+> = {
   create: (row, error) => [variant(row.id, error)],
   init: fromBegin,
   begin: fromBegin,
@@ -295,7 +297,7 @@ const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVari
     ...rowsRaisedBy(operation).flatMap((row) =>
       originalsOf(row)
         .filter((error) => isPossible(operation, row, error))
-        .flatMap((error) => ARRIVALS[operation](row, error)),
+        .flatMap((error) => VARIANTS_BY_OPERATION[operation](row, error)),
     ),
     ...unknownsOf(operation),
     ...(LOCAL[operation] ?? []),

@@ -57,8 +57,8 @@ export function handlingOf(row: RowId, request: Request): Handling {
 }
 
 /**
- * An abort on these makes the client renew its producer id by itself: rd_kafka_txn_handle_EndTxn,
- * require_bump.
+ * If an abort gets one of these errors, the client renews its producer id instead of failing:
+ * rd_kafka_txn_handle_EndTxn, require_bump.
  */
 export const HEALED_BY_ABORT: readonly RowId[] = ['InvalidPidMappingException', 'UnknownProducerIdException'];
 

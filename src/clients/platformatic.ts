@@ -22,7 +22,7 @@ import type {
 
 /* Sources: paths in @platformatic/kafka 1.35.0; 2.15.0 has the same protocol table and classes. */
 
-/** Classes by superclass. Source: dist/errors.js. */
+/** The superclass of each error class. Source: dist/errors.js. */
 const SUPERS = {
   GenericError: 'Error',
   MultipleErrors: 'AggregateError',
@@ -197,8 +197,8 @@ function variant(row: ErrorVariant['row'], { layers, inner = [] }: Original): Er
   return { row, layers, ...(inner.length > 0 && { inner }), open };
 }
 
-/** Since version 2, `findBy` also searches the causes of the errors inside. */
-function gathered({ layers, inner = [] }: Original): Original {
+/** Wraps an error in a `MultipleErrors`. Its causes go inside too, where version 2's `findBy` finds them. */
+function aggregated({ layers, inner = [] }: Original): Original {
   return { layers: [MULTIPLE], inner: [...layers, ...inner] };
 }
 
@@ -210,8 +210,8 @@ function arrivals(operation: Operation, row: RowId | 'unknown', original: Origin
   if (row === 'RuntimeException' && original.layers[0] === TYPE_ERROR) {
     return [{ row, layers: original.layers }];
   }
-  const retried = gathered(original);
-  return [original, retried, ...(operation === 'send' ? [gathered(retried)] : [])].map((arrived) =>
+  const retried = aggregated(original);
+  return [original, retried, ...(operation === 'send' ? [aggregated(retried)] : [])].map((arrived) =>
     variant(row, arrived),
   );
 }
@@ -234,18 +234,18 @@ function localErrors(operation: Operation): readonly ErrorVariant[] {
 }
 
 const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVariant[] => {
-  const sends = operation !== 'create' && operation !== 'close';
-  // Its begin asks for the metadata of no topic.
+  const makesRequests = operation !== 'create' && operation !== 'close';
+  // A begin asks for no topic's metadata, so it can raise only the errors of an init.
   const raised = rowsRaisedBy(operation === 'begin' ? 'init' : operation);
   const possible = raised.flatMap((row) =>
     originalsOf(row)
-      .filter(() => sends || row.id === 'RuntimeException' || row.id === 'NetworkException')
+      .filter(() => makesRequests || row.id === 'RuntimeException' || row.id === 'NetworkException')
       .flatMap((original) => arrivals(operation, row.id, original)),
   );
   return withoutDuplicates([
     ...possible,
     UNKNOWN_VARIANT,
-    ...(sends ? arrivals(operation, 'unknown', UNKNOWN_CODE) : []),
+    ...(makesRequests ? arrivals(operation, 'unknown', UNKNOWN_CODE) : []),
     ...localErrors(operation),
   ]);
 });
@@ -258,11 +258,11 @@ const IS_GENERIC: ErrorPredicateMember = {
 const IS_MULTIPLE: ErrorPredicateMember = { is: 'error-predicate', classes: ['MultipleErrors'] };
 
 function errorClass(name: PlatformaticClass): ErrorClassMember {
-  const many = CHAINS[name]?.includes('MultipleErrors') === true;
+  const isAggregate = CHAINS[name]?.includes('MultipleErrors') === true;
   return {
     is: 'error-class',
     name,
-    statics: many
+    statics: isAggregate
       ? { isGenericError: IS_GENERIC, isMultipleErrors: IS_MULTIPLE }
       : { isGenericError: IS_GENERIC },
     ...(name !== 'GenericError' && { constants: { code: staticCodeOf(name) } }),

@@ -10,7 +10,10 @@ interface Errors {
   readonly variants: ReadonlySet<ErrorVariant>;
 }
 
-/** Whether there are only abortable and configuration errors, so that no text may speak of a timeout. */
+/**
+ * Whether all of these errors are abortable or configuration errors. The call was then refused, so a message
+ * must not say that it may have timed out.
+ */
 export function isRefusal({ client, operation, variants }: Errors): boolean {
   const categories = Array.from(variants, (variant) => categoryOfError(client, variant, operation));
   return categories.length > 0 && categories.every((category) => REFUSALS.includes(category));

@@ -14,11 +14,11 @@ export const COMPUTING_BUILT_INS =
 export const isValueNamespace = (name: string): boolean =>
   /^(?:JSON|Math|Date|String|Number|Array)$/.test(name);
 
-/** They have no effect, and accept null and undefined. `JSON.stringify` can still throw, as for a BigInt. */
+/** Built-ins without effects that accept null and undefined. `JSON.stringify` still throws for a BigInt. */
 const CONVERSIONS =
   /^(?:String|Number|Boolean|Date|(?:Aggregate|Range|Type)?Error|parse(?:Int|Float)|JSON\.stringify|(?:Math|Date)\.\w+)$/;
 
-/** They have no effect, but may need an argument, as `Object.keys` does. */
+/** Built-ins without effects that may throw for null or undefined, as `Object.keys` does. */
 const OTHERS_WITHOUT_EFFECT =
   /^(?:BigInt|Set|Map|Buffer\.(?:from|alloc|concat)|(?:Number|Array)\.\w+|Object\.(?:keys|values|entries|fromEntries)|Promise\.(?:all|allSettled|resolve|reject)|process\.(?:uptime|hrtime))$/;
 

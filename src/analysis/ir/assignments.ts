@@ -4,7 +4,7 @@ import { staticName } from '../../support/syntax/static-name.js';
 import { withoutWrappers } from '../../support/syntax/unwrapped.js';
 import type { Builder } from './builder.js';
 import { lowerShortCircuit } from './conditions.js';
-import type { Operand } from './instructions.js';
+import { isConstant, type Operand } from './instructions.js';
 import type { TypeTag } from './jsdoc.js';
 import { pathOf } from './names.js';
 
@@ -22,6 +22,7 @@ interface Reference {
 function referenceOf(b: Builder, target: TSESTree.Node): Reference {
   const node = withoutWrappers(target);
   if (node.type !== T.MemberExpression) {
+    // No variable has the empty name, so a write to any other kind of target does nothing.
     const name = node.type === T.Identifier ? node.name : '';
     return {
       get: () => b.read(name, node),
@@ -72,7 +73,7 @@ export function lowerBinding(b: Builder, target: TSESTree.Node, value: Operand):
       }
       break;
     default:
-      referenceOf(b, target).set(value, typeof value === 'object');
+      referenceOf(b, target).set(value, isConstant(value));
   }
 }
 
@@ -113,7 +114,7 @@ export function lowerAssignment(
     return lowerShortCircuit(b, operator, reference.get(), [node.left, node.right], () => {
       const value = right();
       b.isAssigning = true;
-      reference.set(value, typeof value === 'object');
+      reference.set(value, isConstant(value));
       b.isAssigning = false;
       return value;
     });

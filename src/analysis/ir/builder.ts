@@ -1,17 +1,18 @@
 import { addTo } from '../../support/multimap.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type {
-  Block,
-  Call,
-  Import,
-  Instruction,
-  IrFunction,
-  Location,
-  Operand,
-  Register,
-  Terminator,
-  Variable,
-  Writer,
+import {
+  isConstant,
+  type Block,
+  type Call,
+  type Import,
+  type Instruction,
+  type IrFunction,
+  type Location,
+  type Operand,
+  type Register,
+  type Terminator,
+  type Variable,
+  type Writer,
 } from './instructions.js';
 import type { TypeTag } from './jsdoc.js';
 import type { TypeExpression } from './type-expression.js';
@@ -117,6 +118,7 @@ export class Builder {
 
   newBlock(): Block {
     return {
+      // `start` numbers the block.
       index: -1,
       instructions: [],
       terminator: { op: 'unreachable' },
@@ -210,7 +212,7 @@ export class Builder {
     this.emit({ op: 'store', object, key, from, at: this.at(node) });
   }
 
-  /** A call without a node of its own, unless `parts` say what is written. */
+  /** Emits a call. The defaults suit one that is not in the source, and `parts` override them. */
   call(callee: Operand, at: Location, parts: Partial<Omit<Call, 'to'>>): Register {
     const flags = { isMethod: false, isAwaited: false, isOptional: false };
     return this.value({
@@ -299,7 +301,7 @@ export class Builder {
     return this.value({ op: 'import', specifier, ...(name !== undefined && { name }), at: this.at(node) });
   }
 
-  write(name: string, from: Operand, node: TSESTree.Node, isPrimitive = typeof from === 'object'): void {
+  write(name: string, from: Operand, node: TSESTree.Node, isPrimitive = isConstant(from)): void {
     const variable = this.resolve(name);
     if (!variable) return;
     variable.writeCount++;

@@ -73,7 +73,7 @@ function formOf(node: CallNode, target: TSESTree.Node): Call['form'] {
   return target.type === T.Super ? 'super' : 'call';
 }
 
-/** Notes the name `commit()` for a function that is bound, or called without arguments. */
+/** Adds `commit()` to the names that the function uses, for `tx.commit()` and for `tx.commit.bind(tx)`. */
 function mentionCall(b: Builder, node: CallNode, path: readonly string[]): void {
   const isBound = /^(?:bind|call|apply)$/.test(path.at(-1) ?? '');
   const hasNoArguments = node.type !== T.TaggedTemplateExpression && node.arguments.length === 0;
@@ -112,13 +112,13 @@ function lowerCall(b: Builder, node: CallNode, chain: Chain): Operand {
   const path = pathOf(target);
   mentionCall(b, node, path);
 
-  // In `restart().catch(…)` and `Promise.all([restart()])`, `restart` is called for its effect: no operand.
+  // In `restart().catch(…)` and `Promise.all([restart()])`, `restart()` does not count as an operand.
   const takesPromises = /^(?:then|catch|finally)$/.test(path.at(-1) ?? '') || path[0] === 'Promise';
-  const depth = takesPromises ? 0 : 1;
-  b.operandDepth += depth;
+  const addedDepth = takesPromises ? 0 : 1;
+  b.operandDepth += addedDepth;
   const { callee, receiver, isMethod } = lowerCallee(b, node, written, chain);
   const args = lowerArguments(b, node);
-  b.operandDepth -= depth;
+  b.operandDepth -= addedDepth;
 
   const isAwaited = chain.isAwaited ?? false;
   const isOptional = node.type === T.CallExpression && node.optional;

@@ -47,6 +47,9 @@ function isEmpty(operand: Operand, sources: Sources): boolean {
   return source?.op === 'list' && source.items.length === 0;
 }
 
+/**
+ * The changes to each captured variable and each field name. Those of unknown targets are under undefined.
+ */
 export const changesIn = oncePer(
   ({ functions }: IrModule): ReadonlyMap<Variable | string | undefined, readonly Change[]> => {
     const changes = new Map<Variable | string | undefined, Change[]>();
@@ -106,6 +109,6 @@ export const outermostCallersOf = oncePer((fn: IrFunction, module: IrModule): re
   const outermost = all.filter(
     (caller) => callersOf(caller).length === 0 || module.exports.has(caller.name ?? ''),
   );
-  // A function that only its own timer calls in this file is started from another.
+  // If the callers form a cycle, as with a function that sets its own timer, another file must call `fn`.
   return outermost.length > 0 ? outermost : [fn];
 });

@@ -32,8 +32,8 @@ export function lowerCondition(b: Builder, expression: TSESTree.Node, targets: T
 }
 
 /**
- * The value of `left && right`, `left || right` or `left ?? right`. The operator `default` tests for
- * `undefined` alone.
+ * The value of `left && right`, `left || right` or `left ?? right`. The operator `default` is that of a
+ * default value, as in `{ left = right }`, which replaces only `undefined`.
  */
 export function lowerShortCircuit(
   b: Builder,

@@ -23,8 +23,8 @@ function runFinally(
 }
 
 /**
- * Leaves all enclosures above `depth`, which is 0 only for a return, then calls `finish` to emit the transfer
- * itself.
+ * Runs the `finally` blocks among the enclosures from index `depth` on, innermost first. Then it calls
+ * `finish` to emit the jump or the return itself. `depth` is 0 only for a return.
  */
 function leave(
   b: Builder,

@@ -5,7 +5,7 @@ import { lowerBinding } from './assignments.js';
 import { addAlias, UNDEFINED, type Builder } from './builder.js';
 import { requiredSpecifier } from './calls.js';
 import { annotationOf, lowerFunction } from './functions.js';
-import type { Operand, Property } from './instructions.js';
+import { isConstant, type Operand, type Property } from './instructions.js';
 import { declarationOf, hoistedNames, lexicalNames, pathOf } from './names.js';
 import {
   fieldsOf,
@@ -68,6 +68,7 @@ function interfaceType(node: TSESTree.TSInterfaceDeclaration): TypeExpression {
       args: typeArgumentsOf(base) ?? [],
     }),
   );
+  // `union` stands for an intersection too.
   return { is: 'union', parts: [...bases, { is: 'object', fields: fieldsOf(node.body.body) }] };
 }
 
@@ -103,7 +104,7 @@ function hoist(b: Builder, statement: TSESTree.Node): void {
 }
 
 /** Gives `declare function halt(): never` its type. Any other such function is an unknown global. */
-function declareExit(b: Builder, node: TSESTree.TSDeclareFunction): void {
+function declareIfNeverReturns(b: Builder, node: TSESTree.TSDeclareFunction): void {
   const { id } = node;
   const returns = typeExpressionOf(node.returnType?.typeAnnotation);
   if (!node.declare || !id || !neverReturnsWith(returns)) return;
@@ -118,7 +119,7 @@ export function hoistDeclarations(b: Builder, statements: readonly TSESTree.Node
   for (const statement of statements) hoist(b, statement);
   for (const statement of statements) {
     const node = declarationOf(statement);
-    if (node.type === T.TSDeclareFunction) declareExit(b, node);
+    if (node.type === T.TSDeclareFunction) declareIfNeverReturns(b, node);
     if (node.type !== T.FunctionDeclaration) continue;
     b.statement(() => {
       b.write(
@@ -190,8 +191,7 @@ export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
     const at = b.at(member);
     const key = { constant: nameOf(member.id) };
     const value = member.initializer ? b.expression(member.initializer) : { constant: next };
-    const number =
-      typeof value === 'object' && typeof value.constant === 'number' ? value.constant : undefined;
+    const number = isConstant(value) && typeof value.constant === 'number' ? value.constant : undefined;
     next = (number ?? next) + 1;
     // A numeric member also maps its value to its name, as in `ErrorCode[error.code]`.
     return [{ key, value, at }, ...(number === undefined ? [] : [{ key: value, value: key, at }])];

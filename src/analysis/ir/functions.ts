@@ -69,10 +69,13 @@ function documentedType(
   position: number,
 ): TypeExpression | undefined {
   const all = tags.filter(({ tag }) => tag === 'param');
-  const whole = all.filter(({ name }) => name?.includes('.') !== true);
+  const ofParameters = all.filter(({ name }) => name?.includes('.') !== true);
   const target = pattern.type === T.AssignmentPattern ? pattern.left : pattern;
   // A destructured parameter has no name, so it is matched by its position.
-  const tag = target.type === T.Identifier ? whole.find(({ name }) => name === target.name) : whole[position];
+  const tag =
+    target.type === T.Identifier
+      ? ofParameters.find(({ name }) => name === target.name)
+      : ofParameters[position];
   if (!tag) return undefined;
 
   const prefix = `${tag.name ?? ''}.`;

@@ -18,6 +18,9 @@ export type Primitive = string | number | bigint | boolean | null | undefined;
 export type Register = number;
 export type Operand = Register | { readonly constant: Primitive };
 
+export const isConstant = (operand: Operand): operand is Exclude<Operand, Register> =>
+  typeof operand === 'object';
+
 /**
  * A declared name. It lives in a register of its function, or in a heap cell if an inner function captures
  * it.
@@ -94,6 +97,7 @@ export type Instruction = { readonly at: Location } & (
       readonly op: 'write';
       readonly variable: Variable;
       readonly from: Operand;
+      /** Whether it is an assignment such as `name = value`, as opposed to a declaration. */
       readonly isAssignment?: boolean;
     }
   /** Reads an undeclared name. `isOutOfScope` if a `try` block before it declares that name. */
@@ -186,11 +190,11 @@ export interface IrFunction {
   readonly depth: number;
   readonly at: Location;
   readonly blocks: Block[];
-  /** Register 0 holds the receiver and register 1 the array of all arguments, if it is read. */
+  /** The register of each parameter, apart from a rest parameter, which is in {@link REST}. */
   readonly parameters: Register[];
   /** The name of each parameter; undefined for a pattern. */
   readonly parameterNames: (string | undefined)[];
-  /** The index of the first argument that register 1 holds; undefined if it is never read. */
+  /** The index of the first argument that {@link REST} holds; undefined if it is never read. */
   restIndex: number | undefined;
   neverReturns: NeverReturns;
   registerCount: number;

@@ -1,4 +1,4 @@
-import type { IrFunction } from './instructions.js';
+import { isConstant, type IrFunction } from './instructions.js';
 import { allInstructionsOf } from './uses.js';
 
 /** Whether some of the functions read a property of that name. A variable of that name does not count. */
@@ -7,6 +7,6 @@ export const readsProperty = (functions: readonly IrFunction[], name: string): b
     (fn) =>
       fn.names.has(name) &&
       allInstructionsOf(fn).some(
-        (code) => code.op === 'load' && typeof code.key === 'object' && code.key.constant === name,
+        (code) => code.op === 'load' && isConstant(code.key) && code.key.constant === name,
       ),
   );

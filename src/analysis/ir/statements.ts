@@ -11,7 +11,7 @@ import {
   lowerNamespace,
   lowerVariables,
 } from './declarations.js';
-import type { Location, Operand } from './instructions.js';
+import { isConstant, type Location, type Operand } from './instructions.js';
 import { lowerLoop } from './loops.js';
 import { boundNames, declarationOf, lexicalNames } from './names.js';
 
@@ -42,7 +42,7 @@ function lowerSwitch(b: Builder, node: TSESTree.SwitchStatement, labels: readonl
     const no = b.newBlock();
     b.statement(() => {
       // In `switch (true)`, each case is a condition.
-      if (typeof value === 'object' && value.constant === true) {
+      if (isConstant(value) && value.constant === true) {
         lowerCondition(b, test, { yes, no, next: no });
       } else {
         const matches = b.prim('case', [value, b.expression(test)], test);
@@ -55,7 +55,8 @@ function lowerSwitch(b: Builder, node: TSESTree.SwitchStatement, labels: readonl
   if (fallback) {
     b.end({ op: 'jump', target: fallback });
   } else {
-    // A switch without a default may well cover every value that its discriminant can have.
+    // The cases may cover every possible value. The engine's `unmatched` test decides whether a path skips
+    // them all.
     const no = b.newBlock();
     const test = b.prim('unmatched', [value], node);
     b.end({ op: 'branch', test, yes: done, no, at: b.at(node.discriminant) }, no);
@@ -207,7 +208,7 @@ function lowerDisposal(b: Builder, node: TSESTree.VariableDeclaration): void {
   }
 }
 
-/** A failed disposal throws a SuppressedError, which holds both errors. */
+/** A failed disposal throws a SuppressedError, which holds both errors. A list of them stands for it. */
 function throwSuppressed(b: Builder, errors: readonly Operand[], at: Location): void {
   const items = errors.map((value) => ({ value, isSpread: false, at }));
   b.end({ op: 'throw', value: b.value({ op: 'list', items, at }), at });

@@ -5,6 +5,7 @@ import type { ClientId } from '../../clients/index.js';
 export type TypeExpression =
   | { readonly is: 'name'; readonly path: readonly string[]; readonly args: readonly TypeExpression[] }
   | { readonly is: 'import'; readonly module: string; readonly path: readonly string[] }
+  /** A union or an intersection. */
   | { readonly is: 'union'; readonly parts: readonly TypeExpression[] }
   | { readonly is: 'index'; readonly object: TypeExpression; readonly key: string }
   | { readonly is: 'typeof'; readonly path: readonly string[] }

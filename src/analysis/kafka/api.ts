@@ -48,6 +48,7 @@ export function namespaceOf(values: Values, client: ClientId, { namespace }: Mod
   return values.term('resource', [], { shape: clientShape(client, namespace) });
 }
 
+/** The shape of a type that a client's module exports under a path such as `['KafkaJS', 'Producer']`. */
 export function exportedType(
   client: ClientId,
   module: ModuleShape,
@@ -103,7 +104,7 @@ function memberOfMember(
   return memberOf(inner) && values.field(object, name, { shape: inner });
 }
 
-/** Whether a field of a client's value is known to lack a name. */
+/** Whether the profile says that a field lacks a property, as `batch` lacks `groupId`. */
 function isAbsentBelow({ op, name: field, args: [owner] }: Term, name: string): boolean {
   const shape = op === 'field' ? shapeOf(owner) : undefined;
   return (
@@ -114,6 +115,7 @@ function isAbsentBelow({ op, name: field, args: [owner] }: Term, name: string): 
 /** A member of a client's value; undefined if the profile does not have it. */
 export function memberValue(values: Values, state: State, object: Term, name: string): Value | undefined {
   const { shape } = object;
+  // The client lacks `object` itself, as in `ErrorCode.ERR__STATE`, so the read throws at run time.
   if (object.op === 'absent') {
     return values.term('throws', [values.constant(`${constantTextOf(object.args[0]) ?? ''}.${name}`)]);
   }

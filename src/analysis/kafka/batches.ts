@@ -7,7 +7,7 @@ import type { Entry, Invocation, Interpreter } from '../engine/interpreter.js';
 import { reachableFrom } from '../../support/work-list.js';
 
 /** For the value `batch.messages` and the name `messages`, the value `batch`. */
-function ownerOf(value: Value | undefined, name: string): Value | undefined {
+function objectWithField(value: Value | undefined, name: string): Value | undefined {
   const field = value && untyped(value);
   return field?.kind === 'term' && fieldNameOf(field) === name ? field.args[0] : undefined;
 }
@@ -18,16 +18,18 @@ export const isBatchPayload = (shape: ReturnType<typeof shapeOf>): boolean =>
 /** Whether an entry point is a consumer's `eachBatch`. */
 export const isBatchHandler = (entry: Entry | undefined): boolean => isBatchPayload(entry?.shapes?.[0]);
 
-const isBatch = (value: Value | undefined): boolean => isBatchPayload(shapeOf(ownerOf(value, 'batch')));
+const isBatch = (value: Value | undefined): boolean =>
+  isBatchPayload(shapeOf(objectWithField(value, 'batch')));
 
 /** Whether a value is `batch.messages`. */
-export const isBatchRecords = (value: Value | undefined): boolean => isBatch(ownerOf(value, 'messages'));
+export const isBatchRecords = (value: Value | undefined): boolean =>
+  isBatch(objectWithField(value, 'messages'));
 
-export const isHighWatermark = (value: Value): boolean => isBatch(ownerOf(value, 'highWatermark'));
+export const isHighWatermark = (value: Value): boolean => isBatch(objectWithField(value, 'highWatermark'));
 
 /** Whether a value is the function `uncommittedOffsets` of a batch. */
 export const isUncommittedOffsets = (value: Value): boolean =>
-  isBatchPayload(shapeOf(ownerOf(value, 'uncommittedOffsets')));
+  isBatchPayload(shapeOf(objectWithField(value, 'uncommittedOffsets')));
 
 /** Whether the arguments of a call hold a value that passes a test, or that is computed from one. */
 export function derivesFrom(
@@ -43,7 +45,7 @@ export function derivesFrom(
 }
 
 /** Whether a value is `batch.lastOffset`. */
-export const isEndOfBatch = (value: Value): boolean => isBatch(ownerOf(value, 'lastOffset'));
+export const isEndOfBatch = (value: Value): boolean => isBatch(objectWithField(value, 'lastOffset'));
 
 /** Whether a value is the record or the records that a consumer has delivered to the running entry point. */
 export function isDelivered({ entry }: Interpreter, value: Value): boolean {
@@ -58,12 +60,13 @@ export function isDelivered({ entry }: Interpreter, value: Value): boolean {
 
 /** Whether a value is the field of that name of what `eachMessage` receives. */
 export const isHandlerArgumentField = (entry: Entry | undefined, value: Value, name: string): boolean =>
-  isHandlerArgument(entry, ownerOf(value, name));
+  isHandlerArgument(entry, objectWithField(value, name));
 
+/** Whether a value is a parameter of the running entry point, and a consumer calls that with records. */
 const isHandlerArgument = (entry: Entry | undefined, value: Value | undefined): boolean =>
   behaviourOf(entry).consumes === true && nameIn(value && untyped(value), 'parameter') !== undefined;
 
-/** Whether a value is computed from a whole payload or batch: `render(payload)`, but not `payload.topic`. */
+/** Whether a value uses a handler's whole argument or batch: `render(event)`, but not `event.topic`. */
 export const usesHandlerArgument = ({ entry }: Interpreter, value: Value): boolean =>
   value.kind === 'term' &&
   !['field', 'typed'].includes(value.op) &&

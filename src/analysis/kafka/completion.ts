@@ -51,8 +51,8 @@ export function styleOf(event: ClientCall): CallStyle {
 }
 
 /**
- * Whether a call passes a callback where the client takes none. That is reported as such; what follows from
- * it is not.
+ * Whether a call passes a callback where the client takes none. A check reports the call, and its path ends
+ * there, so that the consequences are not reported too.
  */
 export function hasIgnoredCallback({ client, method, invocation: { args } }: ClientCall): boolean {
   if (method.style === 'promise' && args.some(isFunction) && !profileOf(client).isJavaPort) return true;

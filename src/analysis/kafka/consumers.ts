@@ -9,6 +9,7 @@ import { derivesFrom, isBatchHandler, isDelivered, isHandlerArgumentField } from
 import type { OperationEvent } from './events.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';
 
+/** The value of a setting that is a constant. Any other setting is returned as it is. */
 const constantOf = (setting: Setting): unknown =>
   typeof setting === 'object' && setting.value.kind === 'constant' ? setting.value.value : setting;
 
@@ -22,10 +23,10 @@ export function consumerKind(
   const read = (key: string): unknown => constantOf(settingIn(interpreter, state, options, [key]));
   if (name !== 'eachMessage' && name !== 'eachBatch') return 'callback';
   // Without automatic resolution, a batch whose offsets were not resolved is fetched again.
-  const advances =
+  const resolvesOffsets =
     name === 'eachMessage' || ['absent', true].includes(read('eachBatchAutoResolve') as string);
   const partitions = read('partitionsConsumedConcurrently');
-  const kind = advances ? 'consumer' : 'job';
+  const kind = resolvesOffsets ? 'consumer' : 'job';
   return typeof partitions === 'number' && partitions > 1 ? `parallel-${kind}` : kind;
 }
 
@@ -43,7 +44,7 @@ export function isConsuming({ interpreter, client, operation, invocation }: Oper
       derivesFrom(interpreter, invocation, (source) => isDelivered(interpreter, source))
     );
   }
-  // Offsets come from a consumer, unless they come with a request or are read from the broker.
+  // Offsets are taken to be a consumer's, except in a request handler or beside `admin.fetchOffsets()`.
   return (
     operation === 'sendOffsets' &&
     behaviourOf(interpreter.entry).overlap !== 'requests' &&
@@ -53,12 +54,13 @@ export function isConsuming({ interpreter, client, operation, invocation }: Oper
 
 /**
  * Notes that a consumer is paused. That holds back the next record, but does not end a loop that retries this
- * one. It does not count in the handler of an error that the analysis does not follow, such as one for a
- * record that is not due: that pause is no reaction to a later failure of Kafka.
+ * one.
  */
 export function markPaused(interpreter: Interpreter, call: Invocation): void {
   const { errors, hasCaught } = call.state;
-  if (errors.length > 0 || !hasCaught || interpreter.previous) markStopped(interpreter, call);
+  // A pause after an error that is not tracked, such as "not due yet", is no reaction to a failure of Kafka.
+  const followsUntrackedError = hasCaught && errors.length === 0 && !interpreter.previous;
+  if (!followsUntrackedError) markStopped(interpreter, call);
 }
 
 /**
@@ -87,5 +89,6 @@ export function autoCommitIn(
     .find((value) => value !== 'absent');
   if (given === undefined) return 'absent';
   if (given === false || given === 'false') return 'off';
+  // A number is the interval of Platformatic's auto-commit.
   return given === true || given === 'true' || typeof given === 'number' ? 'on' : 'unknown';
 }

@@ -34,7 +34,7 @@ export function noteHandler(interpreter: Interpreter, { receiver }: ClientCall, 
   if (consumer) consumersOf(interpreter).set(handler, consumer);
 }
 
-/** Where a handler's consumer is created, if it has no retries. If it is not known, any one may be it. */
+/** Where a handler's consumer is created, if it has no retries. An unknown consumer may be any of them. */
 export function consumerWithoutRetries(interpreter: Interpreter, { callee }: Entry): Site | undefined {
   const consumer = consumersOf(interpreter).get(callee);
   const candidates = consumer ? [consumer] : [...consumersOf(interpreter).values()];

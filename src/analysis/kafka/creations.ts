@@ -27,8 +27,8 @@ const BROKER_KEYS = [
 ];
 
 /**
- * The brokers of a producer or a consumer, or else the unknown settings that have them. Equal values name the
- * same cluster.
+ * A value that identifies the cluster of a producer or a consumer: its brokers or, if those cannot be read,
+ * the settings of its `Kafka` object. Equal values name the same cluster.
  */
 export function clusterOf(
   interpreter: Interpreter,
@@ -76,6 +76,7 @@ export class Creations {
     state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
     state.putSession({
       ...newSession(client, producer, producer),
+      // With a `path`, another object owns the producer, so its set-up is not seen.
       setup: path.length === 0 ? 'new' : undefined,
     });
     markReplaced(this.interpreter, state, caughtErrors(state), creation.site);

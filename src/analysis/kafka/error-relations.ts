@@ -34,12 +34,15 @@ export type Relation =
   | 'continuation'
   | 'unrelated';
 
-/** Whether an error is that of a producer, and not of the one that an earlier iteration had in its place. */
+/**
+ * Whether an error was raised on this producer. In `for (const producer of producers)`, the same term stands
+ * for another producer in the next iteration, so the error is not that one's.
+ */
 export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   error.producer === producer &&
   !(producer.kind === 'term' && producer.freshTerms.some((freshTerm) => wasInvalidated(error, freshTerm)));
 
-/** Whether a new value is only a wait, or a time or random number in the handler, as for jitter. */
+/** Whether a changed term is part of a backoff: an `await`, or a time or random number in the handler. */
 function isBackoff({ op, site }: Term, { handler }: ErrorOrigin): boolean {
   if (op === 'await') return true;
   return op === 'volatile' && !!site && !!handler && isWithin(site, handler);
@@ -54,6 +57,7 @@ function isBeginRepeated(error: ErrorRecord, site: Site, sends: ReadonlySet<Site
   // A loop that sends nothing and takes no next element only repeats the begin.
   const isLoopWithoutSend = loop !== undefined && ![...sends].some((send) => isWithin(send, loop));
   if (isLoopWithoutSend && invalidated.every(({ op }) => op !== 'advanced')) return true;
+  // The handler has kept the error for later, as in `failures.push(error)`, and may have moved on.
   if (has(error, STORED)) return false;
 
   // Otherwise nothing may have changed since the failure, except for the wait before a recursive call.
@@ -73,7 +77,7 @@ export const isNextIteration = ({ loop, origins }: ErrorRecord, site: Site): boo
 const isRecursiveTransaction = ({ origins }: ErrorRecord, { session }: OperationEvent): boolean =>
   origins.some(({ begin }) => begin && session.begin && isRecursion(begin, session.begin));
 
-/** kafkajs's `transaction()` asks for a producer id until it has one, so a second call can succeed. */
+/** Whether a failed begin can be repeated. kafkajs's asks for a producer id until it has one. */
 export function canRetryBegin(client: ClientId): boolean {
   const { initialisedBy, ongoingAfterFailedBegin } = profileOf(client).behaviour;
   return initialisedBy === 'begin' && !ongoingAfterFailedBegin;
@@ -105,10 +109,10 @@ function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
 /** The purpose of a transaction that began after an error, judged by its first send. */
 function purposeOf(error: ErrorRecord, event: OperationEvent): Relation {
   const { operation, session, site, isOnSuccessPath } = event;
-  // A transaction without a send is judged at its commit.
-  const isFirst = operation === 'send' || (operation === 'commit' && session.payloads.length === 0);
-  if (has(error, Status.Reused) || !isFirst) return 'unrelated';
-  // A second call that also follows a success is no retry.
+  // A transaction without a send is judged at its commit. `Reused` marks an error that was judged before.
+  const isFirstSend = operation === 'send' || (operation === 'commit' && session.payloads.length === 0);
+  if (has(error, Status.Reused) || !isFirstSend) return 'unrelated';
+  // A send that also follows a success is no retry, unless a loop or recursion has led back to it.
   if ((isOnSuccessPath && !isNextIteration(error, site)) || isPeriodicSend(error, event)) return 'other-work';
   const isDifferent = error.origins.every(
     (origin) => compareTransactions(event, error, origin) === 'different',
@@ -144,7 +148,7 @@ function forgetReplaced(state: State, before: readonly ErrorRecord[], current: V
   }
 }
 
-/** Notes an operation in an earlier error. Undefined if that settles the error. */
+/** An earlier error, updated for an operation that follows it. Undefined if the path can forget the error. */
 function withOperation(
   error: ErrorRecord,
   event: OperationEvent,

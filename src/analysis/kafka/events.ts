@@ -62,9 +62,9 @@ export interface Creation {
 }
 
 export interface Observer extends Partial<EngineEvents> {
-  /** A producer is made. Also raised while code runs without findings. */
+  /** A producer is made. Also raised while code is run only for its values. */
   created?(event: Creation): void;
-  /** A consumer is made. Also raised while code runs without findings. */
+  /** A consumer is made. Also raised while code is run only for its values. */
   createdConsumer?(event: Creation): void;
   /** A method of the client is called. */
   called?(event: ClientCall): void;

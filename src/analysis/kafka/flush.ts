@@ -12,25 +12,26 @@ import { shouldExploreFailure } from '../engine/later-failures.js';
 import type { Interpreter } from '../engine/interpreter.js';
 import type { ClientCall } from './events.js';
 
+/** The errors of a flush, in a table for `send`, so that the checks treat them as those of a failed send. */
 const flushTable = oncePer((errors: readonly ErrorVariant[], client: ClientId) =>
   tableOf(client, 'send', 'callback', errors),
 );
 
-/**
- * The path on which a flush fails. There is none for another method, if no record can be queued, or if the
- * path already has an error.
- */
+/** The outcomes in which a call of `flush` fails: one, or none. `bitOf` gives the taint bit for its error. */
 export function flushFailures(
   interpreter: Interpreter,
   { client, name, method: { flushErrors }, producer, invocation: { state, site } }: ClientCall,
   bitOf: (table: VariantTable) => number,
 ): Outcome[] {
   const session = state.sessionOf(producer);
+  // Of a client's methods, only `flush` has `flushErrors`.
   if (!flushErrors || !session) return [];
+  // Records are queued from the first send until a commit or an abort, which sets `end`.
   const mayHaveQueuedRecords = !session.end && !session.isClosed && session.payloads.length > 0;
   if (!mayHaveQueuedRecords) return [];
-  // Nothing fails in a second call, or in code that is run only for its values.
+  // Nothing fails in a second call (`previous` is then set), or in code that is run only for its values.
   if (interpreter.previous || interpreter.isValuesOnly) return [];
+  // A path has one failure at a time, and pruning may skip a failure that other paths have explored.
   if (state.errors.length > 0 || !shouldExploreFailure(interpreter, state, site)) return [];
 
   const { begin, payloads } = session;

@@ -17,7 +17,7 @@ function intendedOperationOf(
 ): Operation | undefined {
   const operation = foreignOperationOf(client, type, name);
   if (operation) return operation;
-  // No consumer has a method of transactions.
+  // `consumer.commitTransaction()`: no consumer has such a method, so a producer's is meant.
   if (kindOf(receiver) !== 'consumer' || !name.includes('Transaction')) return undefined;
   return profiles.map(({ id }) => foreignOperationOf(id, 'producer', name)).find(Boolean);
 }
@@ -51,6 +51,7 @@ export function callForeignMethod(
     { client: shape.client, type: shape.type, name, receiver, invocation: call },
     operation,
   );
+  // The state of the transaction is unknown after such a call.
   if (session) call.state.putSession({ ...session, isEscaped: true });
   if (operation === 'begin') return endPath(interpreter, call, 'refused');
   return callUnknown(interpreter, callee, call, true);

@@ -27,13 +27,16 @@ export function receiverNamesOf({ fn, code }: WrittenCall): string[] {
   return [name, ...(type?.is === 'name' ? type.path : [])];
 }
 
-/** Those names, and the modules that they come from. */
+/** The names of a receiver and of its type, and the modules that they come from. */
 const originWordsOf = (call: WrittenCall, receiver: Term): string[] => [
   ...receiverNamesOf(call).flatMap((name) => [name, call.module.imports.get(name)?.specifier ?? '']),
   libraryNameOf(receiver) ?? '',
 ];
 
-/** In a package with other dependencies and no client, a `producer` may be any library's. */
+/**
+ * Whether a name says "Kafka", or says "producer" in a package that may use Kafka. In one with other
+ * dependencies and no client, a `producer` may be any library's.
+ */
 const isNamedAfterKafka = ({ project }: Interpreter, call: WrittenCall, words: readonly string[]): boolean =>
   words.some(mentionsKafka) ||
   (receiverNamesOf(call).some(looksLikeProducer) && project.dependenciesOf(call.module.file) !== 'other');

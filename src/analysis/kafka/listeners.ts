@@ -76,7 +76,7 @@ export function emitReady(
 
 /** The listeners of the producers that a path has not connected become entry points. */
 export function exposeWaitingListeners(interpreter: Interpreter, state: State): void {
-  // The path that a side path has branched from may still connect them.
+  // A side path runs a listener in the middle of another path, which may still connect the producers.
   if (state.marks & SIDE_PATH) return;
   for (const { producer } of state.sessions) {
     const listener = takeReadyListener(state, producer);
@@ -85,8 +85,8 @@ export function exposeWaitingListeners(interpreter: Interpreter, state: State): 
 }
 
 /**
- * Keeps the listener for `ready` of a producer that this path has made and not seen connected. Undefined for
- * any other call.
+ * Handles `producer.on('ready', listener)` on a new producer. The listener runs when `connect()` is called,
+ * or at once if that is under way. Undefined for any other call.
  */
 export function deferReadyListener(interpreter: Interpreter, event: ClientCall): Outcome[] | undefined {
   const {

@@ -31,10 +31,7 @@ export class Operations {
   readonly #sends = new Set<Site>();
   /** The operations that paths without a failure have reached, each with a producer that it had there. */
   readonly #onSuccessPath = new Map<Site, Value>();
-  /**
-   * The table of the last operation; it stands for the client when an error of the application's own is
-   * tested.
-   */
+  /** The last operation's table. It tells the client for a test on an error of the application's own. */
   lastTable: VariantTable | undefined;
 
   constructor(
@@ -78,8 +75,9 @@ export class Operations {
   }
 
   /**
-   * Whether the analysis of an imported transaction's own file covers the failure of an operation. It does
-   * for a call that nothing awaits, and for an abort that only cleans up after another error.
+   * Whether an operation's failure can be skipped, because its transaction is imported and was checked in its
+   * own file. That requires that the failure tells the caller nothing: the imported code does not await the
+   * call, or it is an abort that only cleans up after another error.
    */
   #isFailureCheckedElsewhere({
     client,
@@ -102,10 +100,9 @@ export class Operations {
    * same ways as the first did.
    */
   #isOnReplacement({ site, producer, state }: OperationEvent): boolean {
-    const first = this.#onSuccessPath.get(site) ?? producer;
-    return (
-      first !== producer && state.hasCaught && !state.errors.some((error) => error.producer === producer)
-    );
+    const original = this.#onSuccessPath.get(site);
+    const isOtherProducer = original !== undefined && original !== producer;
+    return isOtherProducer && state.hasCaught && !state.errors.some((error) => error.producer === producer);
   }
 
   /** Whether a path on which an operation fails can show anything that no other path does. */
@@ -226,8 +223,9 @@ export class Operations {
     const { interpreter } = this;
     const session = state.sessions.find(({ phase, handle }) => phase === 'open' && args.includes(handle));
     const shape = shapeOf(session?.handle);
-    const isObserved = code && (code.isAwaited || !code.isDiscarded);
-    if (!session || shape?.is !== 'client' || !isObserved || state.errors.length > 0) return [];
+    const isResultUsed = code && (code.isAwaited || !code.isDiscarded);
+    if (!session || shape?.is !== 'client' || !isResultUsed || state.errors.length > 0) return [];
+    // Nothing fails in a second call, in code that is run only for its values, or in unawaited imported code.
     if (interpreter.previous || interpreter.isValuesOnly || frame?.codeKind === 'unawaited') return [];
 
     const send = Object.values(typeOf(shape.client, shape.type).members).find(

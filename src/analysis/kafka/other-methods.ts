@@ -51,6 +51,7 @@ export class OtherMethods {
     const session = state.sessionOf(producer);
     const errors = (this.interpreter.previous ?? state.errors).filter((error) => error.producer === producer);
     if (session?.isClosed) {
+      // Only an error records a `connect()` after the close, so without one the answer is unknown.
       return errors.length > 0 && !errors.some((error) => has(error, Status.Reconnected)) ? false : undefined;
     }
     // Unknown code that has received a new producer may have connected it.
@@ -58,7 +59,7 @@ export class OtherMethods {
     return errors.length > 0 || (session && isActive(session)) ? true : undefined;
   }
 
-  /** Connects a producer. With kafkajs, that does not make a closed one new. */
+  /** Connects a producer. With kafkajs, a closed one is open again, and keeps the errors that it had. */
   connect(event: ClientCall, session: Session, callback: Value | undefined): Outcome[] {
     const { client, producer, invocation } = event;
     const { state } = invocation;
@@ -97,6 +98,7 @@ export class OtherMethods {
     }
 
     const isConsumer = kindOf(receiver) === 'consumer' || method.role === 'pause';
+    // Stopping a consumer that an error handler has just created leaves the original one running.
     if (isConsumer && STOPPING.has(name) && !isMadeByHandler(state, receiver.site)) {
       if (name === 'pause') markPaused(interpreter, event.invocation);
       else markStopped(interpreter, event.invocation, state.errors.length > 0);
@@ -138,7 +140,7 @@ export class OtherMethods {
     if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];
     if (method.returns !== undefined)
       return [returning(state, interpreter.values.settled(site, false, result))];
-    // It can fail like any other call of a library.
+    // The term of an unknown call lets the promise reject, like that of any other library.
     const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };
     return [returning(state, interpreter.values.term('call', [], { site, shape }))];
   }

@@ -19,13 +19,13 @@ const possibleHandlersOf = (frame: Frame | undefined): IrFunction[] =>
   stackOf(frame)
     .filter(({ closure }, index, stack) => {
       const callee = stack[index + 1];
-      return callee?.isInTry !== false || closure.fn.names.has('catch');
+      return callee === undefined || callee.isInTry || closure.fn.names.has('catch');
     })
     .map(({ closure }) => closure.fn);
 
 /**
- * Whether no transaction precedes such a send on its path, and a function that may handle its error names an
- * exception.
+ * Whether the code takes a `producer.send()` for a transactional send: its path has no transaction and no
+ * other kind of error, and a function that may handle its error names one of KIP-1050's exceptions.
  */
 export function isMeantAsTransactional(
   { project }: Interpreter,

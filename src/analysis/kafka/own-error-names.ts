@@ -1,6 +1,6 @@
 /*
  * A client that has the Java client's methods need not have its error names. One throws `KafkaTimeoutError`,
- * and another sets `error.errorCode` to 120. This reads such a name by what it says.
+ * and another sets `error.errorCode` to 120. This guesses which Java exceptions such a name or code means.
  */
 import { ABORTABLE, exceptionsSaidBy, type Exceptions } from '../name-guesses/errors.js';
 import { oncePer } from '../../support/memoize.js';

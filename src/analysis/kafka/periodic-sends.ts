@@ -125,7 +125,7 @@ export const isNextTick = (interpreter: Interpreter, { origins }: ErrorRecord, {
       successesOf(interpreter).timers.has(call.at) && !origins.some(({ site }) => site.chain.includes(call)),
   );
 
-/** Whether records come from a buffer or a variable, which a success may have changed unlike a failure. */
+/** Whether records come from a buffer or a variable, so that they may be others after a success. */
 const areFromState = (interpreter: Interpreter, payload: Term): boolean =>
   hasFlag(payload, Flag.Shared | Flag.Counter) ||
   partsOf(payload).some((part) => part.kind === 'object' || isTakenFrom(interpreter, part));
@@ -160,7 +160,7 @@ function advancesOnSuccess(interpreter: Interpreter, loop: Site, payload: Term):
   const sent = partsOf(payload).filter((part) => part.kind !== 'term' || part.op !== 'arguments');
 
   const mayBeHeartbeat = readsClock(payload) || [...pauses].some((pause) => isWithin(pause, loop));
-  const isRead = ({ receiver = interpreter.values.undefined, args }: Change): boolean => {
+  const affectsNextIteration = ({ receiver = interpreter.values.undefined, args }: Change): boolean => {
     const changed = [receiver, ...args].filter((value) => tested.includes(value));
     return mayBeHeartbeat
       ? changed.flatMap(ownersOf).some((value) => sent.includes(value))
@@ -168,7 +168,7 @@ function advancesOnSuccess(interpreter: Interpreter, loop: Site, payload: Term):
   };
   return (
     hasInput(payload) &&
-    [...changes].some(([site, change]) => change && isWithin(site, loop) && isRead(change))
+    [...changes].some(([site, change]) => change && isWithin(site, loop) && affectsNextIteration(change))
   );
 }
 
@@ -185,16 +185,17 @@ const areOneRecord = (payloads: readonly Term[]): boolean =>
   );
 
 /**
- * Whether the send that follows an error would also have followed a success. Final once the entry point has
- * run.
+ * Whether the send that follows an error would also have followed a success. The answer rests on the
+ * successful paths so far, so it can change until the entry point has finished.
  */
 export function isPeriodicSend(error: ErrorRecord, event: OperationEvent): boolean {
   const { interpreter, site, session, payload } = event;
   if (!payload || areFromState(interpreter, payload)) return false;
   const { loops, committed, sent } = successesOf(interpreter);
   if (!error.loop) {
-    // A timer is not followed after a success. It must run the same function again, unlike the one in
-    // `setTimeout(() => isSent || publish(order))`.
+    // Without a loop, only a timer can repeat the send. The analysis does not run a timer that a success
+    // sets, so the records must hold the time, or the timer must run the same function again. Neither holds
+    // for `setTimeout(() => isSent || publish(order))`.
     const isNextBeat = (): boolean =>
       recursionsAt(event).length > 0 && !isChangedBySuccess(interpreter, payload);
     return isNextTick(interpreter, error, site) && (readsClock(payload) || isNextBeat());
@@ -217,12 +218,7 @@ function continuesAfterSuccess(interpreter: Interpreter, loop: Site): boolean {
   return loops.has(loop) && ![...loopTests].some(([test, exits]) => exits && innermostLoopOf(test) === loop);
 }
 
-/**
- * Like {@link isPeriodicSend}, for a repeated call whose records cannot be compared. It is enough that a
- * success leads to the call too.
- *
- * @param sendsElements - The call goes through a list, which a second call starts from the beginning.
- */
+/** Whether the call sends the elements of a list. Restarting its loop then repeats them. */
 export function isPeriodicCall(
   event: OperationEvent,
   error: ErrorRecord,
@@ -241,7 +237,7 @@ export function isPeriodicCall(
     recursions.has(fn) || [...pauses].some(({ chain }) => chain.some(({ at }) => contains(fn.at, at)));
   if (!loop && recursionsAt(event).some(callsItself)) return true;
 
-  // A supervisor starts a heartbeat's loop again.
+  // The error has left a heartbeat's loop, and the code around that loop starts it again.
   const isRestarted = (inner: Site): boolean =>
     isWithin(origin.site, inner) &&
     (loop ? isWithin(inner, loop) : !isWithin(site, inner)) &&

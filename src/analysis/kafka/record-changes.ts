@@ -29,8 +29,8 @@ const REQUEUED = newStatus();
 const CHUNK_RETURNED = newStatus();
 
 /**
- * The caught errors whose records may be in a value that is added to a queue. A producer that returns to its
- * pool, as in `idle.push(producer)`, holds none.
+ * The caught errors whose records may be in a value that is added to a queue. Records without a fresh term
+ * cannot be traced, so any value may hold them, except a client's, as in `idle.push(producer)`.
  */
 function errorsRequeuedBy(interpreter: Interpreter, state: State, value: Value): number {
   const parts = [...reachable(interpreter.values, state, [value], 'data')];
@@ -72,8 +72,8 @@ const isRemoved = (payload: Term, error: ErrorRecord): boolean =>
   );
 
 /**
- * Whether the records come from a list that a callback has filled anew since the error. A counted attempt
- * repeats the same work.
+ * Whether the records come from a list that a callback has filled anew since the error. A loop that counts
+ * its attempts is a retry, so it is taken to fill the list with the same records.
  */
 const isRefilled = (payload: Term, error: ErrorRecord): boolean =>
   !has(error, Status.Counted) &&

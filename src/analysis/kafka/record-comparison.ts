@@ -108,7 +108,10 @@ function isPartResent({ payload, site }: OperationEvent, origin: ErrorOrigin): b
 const hasMovedOn = (error: ErrorRecord): boolean =>
   hasAdvanced(error) || error.invalidated.some(({ op }) => op === 'removed' || op === 'taken');
 
-/** True for `DateTime.utc().toISO()`, but not for the method of an instance, which may be a queue. */
+/**
+ * Whether a term is a library's result, such as `DateTime.utc().toISO()`. An instance may be a queue, so the
+ * results of its methods do not count.
+ */
 const isLibraryResult = (freshTerm: Term): boolean =>
   freshTerm.op === 'call' &&
   ownersOf(freshTerm).every((owner) => owner.kind !== 'term' || owner.op !== 'new') &&
@@ -162,9 +165,11 @@ export function compareTransactions(
 ): Likeness {
   if ([payload, ...origin.payloads].some((sent) => sent && isInvalidated(sent, error))) return 'different';
   if (isIdentical(payload, error, origin)) return 'same';
+  // The send may still repeat an earlier send of the failed transaction, and not the one that has failed.
   if (payload && origin.payloads.length > 0) {
     return origin.payloads.includes(payload) ? 'unknown' : 'different';
   }
-  // A transaction that carries only offsets belongs to the current record of its loop.
+  // One of the transactions has no records to compare, so only a loop can be repeating it. One that carries
+  // only offsets belongs to the loop's current element, and differs once the loop has advanced.
   return error.loop && (payload !== undefined || !hasAdvanced(error)) ? 'unknown' : 'different';
 }

@@ -23,6 +23,7 @@ const AMBIGUOUS = /\\[aACEpPQz]|\[:|\(\?[a-zA-Z-]/;
  */
 const MAX_SIZE = 20_000;
 
+/** An upper bound of that size: the pattern's length times the count of each repetition. */
 const sizeBoundOf = (source: string): number =>
   [...source.matchAll(/(\d{1,9}),?\}/g)].reduce(
     (size, [, count]) => size * Math.max(1, Number(count)),

@@ -1,6 +1,6 @@
 /*
- * The contract of the module that `kafka-transactions runner` prints. Its callers see `run` as a begin, their
- * work and a commit. After any failure of Kafka it aborts, replaces the producer and rejects with a
+ * A model of the module that `kafka-transactions runner` prints. Its callers see `run(work)` as a begin, a
+ * call of `work` and a commit. After any failure of Kafka it aborts, replaces the producer and rejects with a
  * `TransactionError`. Its own code is analysed only in its own file.
  */
 import { methodsOf, type ClientId } from '../../clients/index.js';
@@ -46,7 +46,7 @@ class Run {
     );
   }
 
-  /** What the factory returns. Nothing else that it does matters to the caller of `run`. */
+  /** The producer from the factory that the runner was created with. The factory's effects are discarded. */
   #producer(): Term {
     const { interpreter, runner, call } = this;
     const state = call.state.fork();
@@ -72,7 +72,7 @@ class Run {
     return this.#awaited(this.calls.call({ ...event, runner }), invocation);
   }
 
-  /** What the work gets. For a client that takes callbacks, `sendOffsets` is promisified. */
+  /** The argument of `work`. For a client that takes callbacks, its `sendOffsets` is promisified. */
   #transaction(state: State, handle: Value): Value {
     const { interpreter, client } = this;
     const [offsets] = methodsOf(client, 'sendOffsets');
@@ -83,6 +83,7 @@ class Run {
     const member = memberOf(shapeOf(method));
     if (!method || member?.is !== 'method' || member.style !== 'callback') return handle;
     const fields = new Map<string, Value>([
+      // The engine's form of `{ ...handle, sendOffsets }`.
       ['[...producer]', handle],
       ['sendOffsets', interpreter.values.bound(interpreter.values.library('promisified'), handle, [method])],
     ]);

@@ -38,6 +38,7 @@ function mayHaveField(
   name: string,
 ): boolean {
   if (object.prototype || [...object.fields.keys()].some((key) => COMPUTED_KEY.test(key))) return true;
+  // Any assignment to that property may reach a shared object. Unknown code may have filled an empty one.
   return shared.has(address)
     ? interpreter.project.propertyWriters(name).length > 0
     : object.isOpen && object.fields.size === 0;
@@ -57,7 +58,7 @@ export function settingIn(
 
   const field = state.heap.get(address)?.fields.get(name) ?? object.fields.get(name);
   if (!field || isBeforeSpread(object, name)) {
-    // A later spread wins if it is known to have the setting.
+    // The last spread that may have the setting counts. To override a written field, it must be known to.
     const spread = spreadsOf(object)
       .map((source) => settingIn(interpreter, state, source, [name, ...rest]))
       .findLast((found) => found !== 'absent' && !(field && found === 'unknown'));

@@ -32,15 +32,18 @@ export const isRenewalByOwner = ({ name, receiver, producer, invocation }: Clien
   kindOf(receiver) === 'context' &&
   invocation.state.sessionOf(producer)?.renewal === 'due';
 
-/** A path has one failure at a time. But an abort can fail after another call has, and a begin can again. */
+/**
+ * Whether an operation may fail on this path. A path has one failure of Kafka at a time, except that an abort
+ * can fail after another call has, and a begin can fail repeatedly.
+ */
 function canFail({ state, operation, session }: OperationEvent): boolean {
   if (operation === 'close' || session.isClosed) return false;
-  const others = state.errors.filter(
+  const earlierFailures = state.errors.filter(
     ({ table }) => table && !(table.operation === operation && operation === 'begin'),
   );
   return operation === 'abort'
-    ? others.every(({ table }) => table?.operation !== 'abort')
-    : others.length === 0;
+    ? earlierFailures.every(({ table }) => table?.operation !== 'abort')
+    : earlierFailures.length === 0;
 }
 
 const openedSession = (session: Session, handle: Value, begin: Site): Session => ({
@@ -48,6 +51,7 @@ const openedSession = (session: Session, handle: Value, begin: Site): Session =>
   phase: 'open',
   handle,
   begin,
+  // A producer that begins without having been connected stays `new`, unless unknown code has had it.
   setup: session.setup === 'new' && !session.isEscaped ? 'new' : undefined,
   end: undefined,
   payloads: [],

@@ -40,7 +40,7 @@ export function callWrapper(
   if (given?.is !== 'client') return undefined;
   if (shape.role === 'passes') return passToCallback(interpreter, given, call);
 
-  // The transaction begins on the producer that the wrapper declares, or else on one without a name.
+  // The transaction begins on the wrapper's only producer. If there is none, the field `''` stands for it.
   const { client } = given;
   const [owner = callee] = callee.args;
   const name = onlyProducerOf(owner) ?? '';

@@ -26,8 +26,8 @@ const PARTS_OF_TESTS: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /**
- * Whether the list, `switch` or chain of comparisons around a node has a value, as a literal or as the name
- * of a constant.
+ * Whether the list, `switch` or chain of comparisons around a node also tests for `value`, as a literal or as
+ * the name of a constant. In `code === 7 || code === 47`, 47 is an alternative to the node `7`.
  */
 export function isAlternative(node: TSESTree.Node, value: string | number): boolean {
   let test = node;

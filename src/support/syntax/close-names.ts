@@ -21,14 +21,17 @@ const at = (rows: readonly (readonly number[])[], i: number, j: number): number 
 /** Up to three names that a text may be a misspelling of, the closest first. */
 export function closeNames(text: string, names: readonly string[]): readonly string[] {
   const asked = text.toLowerCase();
-  return names
-    .map((name) => {
-      const lower = name.toLowerCase();
-      const contains = asked.length > 3 && lower.includes(asked);
-      return { name, edits: contains ? 1 : distance(asked, lower) };
-    })
-    .filter(({ name, edits }) => edits <= Math.max(2, Math.min(name.length, text.length) / 4))
-    .sort((a, b) => a.edits - b.edits || a.name.length - b.name.length)
-    .slice(0, 3)
-    .map(({ name }) => name);
+  return (
+    names
+      .map((name) => {
+        const lower = name.toLowerCase();
+        const isPartOfName = asked.length > 3 && lower.includes(asked);
+        return { name, edits: isPartOfName ? 1 : distance(asked, lower) };
+      })
+      // Two edits are allowed, or one in four characters if that is more.
+      .filter(({ name, edits }) => edits <= Math.max(2, Math.min(name.length, text.length) / 4))
+      .sort((a, b) => a.edits - b.edits || a.name.length - b.name.length)
+      .slice(0, 3)
+      .map(({ name }) => name)
+  );
 }

@@ -32,7 +32,9 @@ export function alwaysLeaves(node: TSESTree.Node): boolean {
   }
 }
 
-/** Whether a case leaves more than its `switch`. */
+/**
+ * Whether a case always leaves, and never with a `break`, after which the code below the `switch` may run.
+ */
 const leavesSwitch = (consequent: readonly TSESTree.Statement[]): boolean =>
   consequent.some(alwaysLeaves) && !exitsOf(consequent).some((exit) => exit.type === T.BreakStatement);
 

@@ -6,6 +6,7 @@ import { variableOf } from './variables.js';
 /** The specifier of the import that an expression derives from, through members, calls and initialisers. */
 export function importedFrom(source: Source, expression: TSESTree.Node): string | undefined {
   let specifier: string | undefined;
+  // Follows one chain of expressions. `reachableFrom` serves only to stop at a cycle of initialisers.
   reachableFrom([expression], (wrapped) => {
     const node = unwrapped(wrapped);
     const definition = variableOf(source, node)?.defs[0];

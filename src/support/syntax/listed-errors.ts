@@ -4,8 +4,8 @@ const chainOf = (node: TSESTree.Node | null | undefined): TSESTree.IfStatement[]
   node?.type === T.IfStatement ? [node, ...chainOf(node.alternate)] : [];
 
 /**
- * The branches among which the last statement of a `catch` chooses, and whether it has none for all other
- * errors.
+ * The branches of the `switch` or the chain of `if`s that ends a `catch`. `lacksDefault` is true if there is
+ * no `default` or final `else`.
  */
 export function listedErrorsOf(handler: TSESTree.Node): {
   readonly branches: readonly (TSESTree.IfStatement | TSESTree.SwitchCase)[];

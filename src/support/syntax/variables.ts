@@ -52,6 +52,7 @@ export const isReassigned = ({ references }: Variable): boolean =>
 export const isDeclaredAsExport = ({ defs }: Variable): boolean =>
   defs.some(({ name, node }) => {
     const declaration = node.type === T.VariableDeclarator ? node.parent : node;
+    // The node of a parameter's definition is its function, which may be exported.
     const isOwnName = node.type === T.VariableDeclarator || ('id' in node && node.id === name);
     return isOwnName && hasType(declaration.parent, [T.ExportNamedDeclaration, T.ExportDefaultDeclaration]);
   });
