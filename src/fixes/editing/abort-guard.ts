@@ -13,7 +13,7 @@ import { namesIn } from './names.js';
 const MESSAGE = 'Failed to abort the transaction:';
 
 /** The `.catch(...)` to append to an abort at a place. Undefined if a name that it needs is taken. */
-export function guardOf(context: FixContext, place: TSESTree.Node): string | undefined {
+export function abortGuardAt(context: FixContext, place: TSESTree.Node): string | undefined {
   const { sourceCode, target } = context;
   const taken = namesIn(sourceCode, enclosingCatch(place) ?? place);
   const name = ['abortError', 'abortFailure'].find((free) => !taken.has(free));
@@ -29,6 +29,6 @@ export function guardOf(context: FixContext, place: TSESTree.Node): string | und
 
 /** Appends the guard to an abort, if there is one to write. */
 export function guarded(context: FixContext, abort: TSESTree.Node): Change {
-  const guard = guardOf(context, abort);
+  const guard = abortGuardAt(context, abort);
   return guard === undefined ? [] : [inserted(abort.range[1], guard)];
 }

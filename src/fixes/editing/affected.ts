@@ -69,12 +69,12 @@ function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined
   const pattern = name.parent.parent;
   const hasRest = pattern?.type === T.ObjectPattern && pattern.properties.at(-1)?.type === T.RestElement;
   // A function that only calls itself still counts as unused.
-  const isOwn = (reference: TSESTree.Node): boolean =>
+  const isSelfReference = (reference: TSESTree.Node): boolean =>
     'id' in node && node.id === name && contains(node, reference);
   return {
     name,
     uses: variable.references.flatMap(({ init, identifier }) =>
-      init || isOwn(identifier) ? [] : identifier,
+      init || isSelfReference(identifier) ? [] : identifier,
     ),
     kind: hasRest || isParameter(source, name) ? 'exempt' : 'local',
   };

@@ -7,12 +7,12 @@ import { usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { isTested } from './dead-branch.js';
-import { isControl } from './loops.js';
+import { isLoopVariable } from './loops.js';
 
 /** The expressions that assign the counters and flags of a loop. */
 export const stepsIn = (source: Source, loop: LoopNode): TSESTree.Node[] =>
   nodesIn(source, loop).flatMap((node) =>
-    isWritten(node) && isControl(source, loop, node) ? (node.parent ?? []) : [],
+    isWritten(node) && isLoopVariable(source, loop, node) ? (node.parent ?? []) : [],
   );
 
 /** The variable that `n++`, `n -= 1` or `n + 1` counts with, and whether it goes up. */
@@ -54,6 +54,7 @@ function finalValueOf(
   const rightRises = isRising(source, node.right, steps);
   if (leftRises === undefined && rightRises === undefined) return undefined;
   // At the limit, `attempt === 3` and `attempt >= 3` are true, and so is `retries <= 0`.
+  // The left side gains on the right one if it counts up, or if the right side counts down.
   const leftGains = leftRises ?? !rightRises;
   return node.operator.startsWith('=') || node.operator.startsWith(leftGains ? '>' : '<');
 }

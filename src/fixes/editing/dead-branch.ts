@@ -25,6 +25,7 @@ export interface Removal {
 export function withoutTest(source: Source, node: TSESTree.Node, isPure: IsPure): Removal | undefined {
   const { parent } = node;
   if (!isPure(node)) return undefined;
+  // The two sides are never equal, so `!==` is true and `===` is false.
   if (node.type === T.BinaryExpression) return decided(source, node, node.operator.startsWith('!'), isPure);
   if (parent?.type === T.SwitchCase) return parent.test === node ? withoutCase(source, parent) : undefined;
   if (parent?.type === T.ArrayExpression) return withoutItem(parent.elements, node);
@@ -115,6 +116,7 @@ function withoutOperand(
 function withoutBranch(source: Source, node: TSESTree.IfStatement, truth: boolean): Removal {
   const [kept, other] = truth ? [node.consequent, node.alternate] : [node.alternate, node.consequent];
   const edit = kept ? hoisted(source, node, kept) : deleted(source, node);
+  // A function declaration after the `if` is hoisted, and may still be called.
   const following =
     kept && alwaysLeaves(kept) && !siblingsAfter(node).some(isFunction) ? siblingsAfter(node) : [];
   const endOf = ({ range }: TSESTree.Node): number => endOfLineComments(source, range[1]);

@@ -19,8 +19,8 @@ export const losesDirective = (source: Source, change: Change): boolean =>
   source.getAllComments().some((comment) => {
     if (isKept(comment, change)) return false;
     if (!LINE_DIRECTIVE.test(comment.value)) return isWideDirective(comment);
-    const line = comment.loc.end.line + (comment.value.includes('disable-line') ? 0 : 1);
+    const coveredLine = comment.loc.end.line + (comment.value.includes('disable-line') ? 0 : 1);
     return source.ast.tokens.some(
-      (token) => token.loc.start.line === line && /\w/.test(token.value) && isKept(token, change),
+      (token) => token.loc.start.line === coveredLine && /\w/.test(token.value) && isKept(token, change),
     );
   });

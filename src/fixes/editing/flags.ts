@@ -7,22 +7,23 @@ import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { usesOf } from '../../support/syntax/variables.js';
 import type { Source } from '../candidate.js';
 
-/** What is known of a value: it is the result of a send, or the constant of that name. */
+/** What is known of a value: it is the result of a send, or that constant. Undefined if nothing is. */
 type Known = 'result' | 'true' | 'false' | 'null' | 'undefined' | undefined;
 
-function valueOf(source: Source, node: TSESTree.Node, succeeds = false): Known {
-  if (node.type === T.AwaitExpression) return resultOf(source, node.argument, succeeds);
+function valueOf(source: Source, node: TSESTree.Node, assumesSuccess = false): Known {
+  if (node.type === T.AwaitExpression) return resultOf(source, node.argument, assumesSuccess);
   if (isAbsentValue(node)) return node.type === T.Literal ? 'null' : 'undefined';
   const value = constantOf(source, node);
   if (typeof value !== 'boolean') return undefined;
   return value ? 'true' : 'false';
 }
 
-function resultOf(source: Source, promise: TSESTree.Node, succeeds: boolean): Known {
+/** What is known of the value with which a promise resolves. */
+function resultOf(source: Source, promise: TSESTree.Node, assumesSuccess: boolean): Known {
   const method = calledMethod(promise);
   if (method?.name === 'send' || method?.name === 'sendBatch') return 'result';
-  if (!method || !succeeds || promise.type !== T.CallExpression) return undefined;
-  if (method.name === 'catch') return resultOf(source, method.receiver, succeeds);
+  if (!method || !assumesSuccess || promise.type !== T.CallExpression) return undefined;
+  if (method.name === 'catch') return resultOf(source, method.receiver, assumesSuccess);
   const [callback] = method.name === 'then' ? promise.arguments : [];
   return callback && isFunction(callback) ? valueOf(source, callback.body) : undefined;
 }
@@ -58,18 +59,18 @@ function truthOf(
  * If a statement makes a test false, as `error = undefined` does for `error?.retriable`, returns the variable
  * that it assigns.
  *
- * @param succeeds - Assumes that no promise rejects, so that `await send().then(() => true, …)` is true.
+ * @param assumesSuccess - No promise rejects, so that `await send().then(() => true, …)` is true.
  */
 export function flagFalsifying(
   source: Source,
   statement: TSESTree.Node,
   test: TSESTree.Node,
-  succeeds = false,
+  assumesSuccess = false,
 ): TSESTree.Node | undefined {
   if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AssignmentExpression) {
     return undefined;
   }
   const { left, right, operator } = statement.expression;
-  const value = operator === '=' ? valueOf(source, right, succeeds) : undefined;
+  const value = operator === '=' ? valueOf(source, right, assumesSuccess) : undefined;
   return value && truthOf(source, test, usesOf(source, left), value) === false ? left : undefined;
 }

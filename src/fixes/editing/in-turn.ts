@@ -26,8 +26,8 @@ export function inTurn(source: Source, calls: TSESTree.Node, statement: TSESTree
 }
 
 /**
- * Every element must be a call. A promise that was started earlier could reject while another is awaited, and
- * go unhandled.
+ * One `await` statement for each call. Undefined if an element is no call: a promise that was started earlier
+ * could reject while another is awaited, and go unhandled.
  */
 function awaitedInTurn(
   source: Source,
@@ -36,9 +36,14 @@ function awaitedInTurn(
 ): Piece[] | undefined {
   const { newline, semicolon } = layoutOf(source);
   if (!calls.every((call) => call?.type === T.CallExpression)) return undefined;
-  return calls
-    .flatMap((call) => [newline + indent, 'await ', ...moved(source, call.range, indent), semicolon])
-    .slice(1);
+  const lines = calls.flatMap((call) => [
+    newline + indent,
+    'await ',
+    ...moved(source, call.range, indent),
+    semicolon,
+  ]);
+  // The first statement needs no line break before it.
+  return lines.slice(1);
 }
 
 function loopBody(source: Source, fn: FunctionNode, indent: string): Piece[] | undefined {

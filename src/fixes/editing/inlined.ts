@@ -67,6 +67,7 @@ function canReplaceStatement(
   // `return send()` without an `await` would escape a `try` around the call.
   if ((returns && enclosingTry(statement)) || fn.body.type !== T.BlockStatement) return false;
   const isLast = ownerEndedBy(statement) === enclosingFunction(call);
+  // No code of the outer function may be skipped by a `return`, or be reached in place of one.
   return isResultUsed ? isLast || alwaysLeaves(fn.body) : isLast && !isAwaited(call);
 }
 
@@ -88,6 +89,7 @@ export function inlined(
     fn.body === only ||
     exitsOf([fn.body]).some((exit) => exit.type === T.ReturnStatement && isKept(exit, edits));
   const isSynchronousStatement = statement !== undefined && !fn.async;
+  // `return retry(async () => { await send(); })` has no result, whereas `return send()` would have one.
   const fitsAsExpression = returns || !isResultUsed || isSynchronousStatement;
   if (only && fitsAsExpression) return inlinedExpression(source, context, fn, only, edits);
   return statement && canReplaceStatement(context, fn, returns)

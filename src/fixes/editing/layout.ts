@@ -28,6 +28,7 @@ function indentOf(source: Source): string {
   const steps = new Map<string, number>();
   let last = '';
   for (const line of source.lines) {
+    // The lines of a block comment are indented by one more space, which is no level.
     if (line.trim() === '' || /^\s*\*/.test(line)) continue;
     const [indent = ''] = /^[\t ]*/.exec(line) ?? [];
     if (indent.length > last.length && indent.startsWith(last)) {

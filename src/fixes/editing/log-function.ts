@@ -43,7 +43,7 @@ function hasKnownSignature(context: FixContext, logger: TSESTree.Node): boolean 
   );
 }
 
-/** Whether its function tests that a logger exists, as in `if (logger) logger.error(…)`. */
+/** Whether the enclosing function tests that a logger exists, as in `if (logger) logger.error(…)`. */
 const mayBeAbsent = (source: Source, logger: TSESTree.Node): boolean =>
   nodesIn(source, enclosingFunction(logger) ?? source.ast).some(
     (node) =>
@@ -59,6 +59,7 @@ const mayBeAbsent = (source: Source, logger: TSESTree.Node): boolean =>
 function logFunctionOf(context: FixContext, call: TSESTree.CallExpression): string | undefined {
   const { analysis, sourceCode, target } = context;
   if (!analysis.calleesAt(call).some(({ kind }) => kind === 'logger')) return undefined;
+  // The text before the parenthesis, which is `logger.warn?.` in an optional call.
   const callee = sourceCode.getText(call.callee) + (call.optional ? '?.' : '');
   if (callee.startsWith('console.')) return 'console.error';
   const { name, receiver } = calledMethod(call) ?? {};

@@ -72,10 +72,8 @@ export function alwaysEnds(
   return ends(code) && !exitsOf([code]).some((exit) => exit.type === T.ContinueStatement && runs(exit));
 }
 
-/**
- * Whether a variable controls a loop: it is declared in or beside the loop, and is assigned only inside it.
- */
-export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): boolean {
+/** Whether a variable is declared in or beside a loop, and assigned only inside it, as a counter is. */
+export function isLoopVariable(source: Source, loop: LoopNode, name: TSESTree.Node): boolean {
   const { block } = variableOf(source, name)?.scope ?? {};
   const isBeside = block === loop || block === loop.parent || block === loop.parent.parent;
   return (
@@ -92,7 +90,7 @@ export function entryConditionsOf(source: Source, loop: LoopNode): TSESTree.Node
     test.type === T.Literal ||
     nodesIn(source, test).some(
       (node) =>
-        isControl(source, loop, node) &&
+        isLoopVariable(source, loop, node) &&
         (usesOf(source, node).some(isWritten) || constantOf(source, node) !== undefined),
     );
   return loop.type === T.DoWhileStatement
@@ -127,6 +125,7 @@ export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   const isDelimited =
     loop.body.type === T.BlockStatement ||
     (init.length === 0 && loop.body.type === T.ExpressionStatement && semicolon !== '');
+  // Three edits: the head becomes `do`, the counter moves into the body, and `while (false)` follows it.
   return [
     replaced([loop.range[0], open], ...guard, guard.length > 0 ? ') do ' : 'do ', isDelimited ? '' : '{'),
     inserted(

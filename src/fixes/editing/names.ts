@@ -30,7 +30,7 @@ function freeErrorName(source: Source, node: TSESTree.Node): string {
   return name;
 }
 
-/** Whether some nodes use a variable that others declare. */
+/** Whether a node in `using` refers to a variable that a node in `declaring` declares. */
 export const sharesVariables = (
   source: Source,
   declaring: readonly TSESTree.Node[],
@@ -45,7 +45,7 @@ export const sharesVariables = (
  * The name of the caught error. For `catch {` or `catch (_)`, also the edit that gives it a name. Undefined
  * if the error is destructured or reassigned.
  */
-export function errorNameOf(
+export function namedErrorOf(
   source: Source,
   handler: TSESTree.CatchClause | FunctionNode,
 ): { readonly name: string; readonly binding: Change } | undefined {
@@ -54,6 +54,7 @@ export function errorNameOf(
   // `catch {` or `() => …`
   if (!param) {
     const name = freeErrorName(source, handler);
+    // The name goes after the keyword `catch`, or after the function's opening parenthesis.
     const before = source.getFirstToken(handler, ({ value }) => isClause || value === '(');
     return before
       ? { name, binding: [inserted(before.range[1], isClause ? ` (${name})` : name)] }

@@ -27,6 +27,7 @@ export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithC
   if (!statementListOf(node)) return replaced(range, '{}');
   const before = siblingBefore(node);
   const separator = before && separatorBefore(source, before, source.getTokenAfter(node));
+  // Without semicolons, the statements on both sides could join into one.
   return separator ? replaced(range, separator) : removedWithLine(source, extent);
 }
 
@@ -36,18 +37,20 @@ export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithC
  */
 export function hoisted(source: Source, node: TSESTree.Node, part: TSESTree.Node, edits?: Change): Edit {
   if (isEmptyBlock(part)) return deleted(source, node);
-  // The last statement of a block that can lose its braces.
-  const last =
+  // If the part is a block that can lose its braces, its last statement. Otherwise false.
+  const lastOfUnwrapped =
     part.type === T.BlockStatement &&
     statementListOf(node) &&
     isFreeOfNames(source, part, node) &&
     part.body.at(-1);
-  const range = last ? trimmed(source, [part.range[0] + 1, part.range[1] - 1]) : part.range;
-  const separator = last ? separatorBefore(source, last, source.getTokenAfter(node)) : '';
+  const range = lastOfUnwrapped ? trimmed(source, [part.range[0] + 1, part.range[1] - 1]) : part.range;
+  const separator = lastOfUnwrapped
+    ? separatorBefore(source, lastOfUnwrapped, source.getTokenAfter(node))
+    : '';
   const pieces = moved(source, range, indentAt(source, node.range[0]), edits);
   // Without semicolons, `[first] = …` would continue the statement before it.
   const before = siblingBefore(node);
-  const first = last ? source.getFirstToken(part, { skip: 1 }) : source.getFirstToken(part);
+  const first = lastOfUnwrapped ? source.getFirstToken(part, { skip: 1 }) : source.getFirstToken(part);
   return replaced(node.range, before ? separatorBefore(source, before, first) : '', ...pieces, separator);
 }
 

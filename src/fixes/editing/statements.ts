@@ -56,6 +56,7 @@ export const losesComment = (source: Source, change: Change): boolean =>
       : source.getTokenBefore(comment);
     // A comment after a closing brace marks the end of some code, and can do so without the brace.
     if (subject?.value === '}' && subject.range[1] <= comment.range[0]) return !isKept(comment, change);
+    // Code that is replaced still has its comment. Only code that is removed outright leaves it behind.
     const isRemoved = subject && !isKept(subject, change) && !isKept(subject, change.filter(isRemoval));
     return !isKept(comment, change) || isRemoved;
   });
@@ -224,9 +225,7 @@ export const siblingsAfter = (node: TSESTree.Node): StatementList =>
 export const siblingBefore = (node: TSESTree.Node): TSESTree.Statement | undefined =>
   statementListOf(node)?.findLast(({ range }) => range[1] <= node.range[0]);
 
-/**
- * The loop or function whose body ends with this statement, looking through enclosing blocks, `if` and `try`.
- */
+/** The loop or function whose body ends with this statement, looking through blocks, `if` and `try`. */
 export function ownerEndedBy(node: TSESTree.Node): TSESTree.Node | undefined {
   const { parent } = node;
   if (!parent || siblingsAfter(node).length > 0 || ('finalizer' in parent && parent.finalizer === node)) {

@@ -23,6 +23,7 @@ export function addedDefault(context: FixContext): Candidate<'makeDefault' | 're
   const lines = [...(close ? linesOf(sourceCode, close) : []), `throw ${errorName}${semicolon}`];
   const { statements, add } = defaultOf(sourceCode, last);
   const exit = statements.find(isBareExit);
+  // `else return;` has no braces, so it has room for one statement only.
   if (exit && !statementListOf(exit) && lines.length > 1) return [];
   // The `throw` takes the place of a `break` or a `return`.
   const change = exit

@@ -18,7 +18,7 @@ import type { FixContext, Source } from '../candidate.js';
 import { isKept, type Change } from '../editing/change.js';
 import { isRising, limitsIn, stepsIn } from '../editing/counters.js';
 import { fieldOf } from '../editing/fields.js';
-import { conditionsOf, isControl } from '../editing/loops.js';
+import { conditionsOf, isLoopVariable } from '../editing/loops.js';
 import { statementListOf } from '../editing/statements.js';
 import type { RetryLoop } from './retry-loop.js';
 
@@ -51,11 +51,13 @@ export function initialValueOf(
       return constantOf(definition.source, definition.node);
     }
     // A counter or flag of the loop still has the value of its declaration.
-    const declarator = isControl(source, loop, name) ? variableOf(source, name)?.defs[0]?.node : undefined;
+    const declarator = isLoopVariable(source, loop, name)
+      ? variableOf(source, name)?.defs[0]?.node
+      : undefined;
     if (declarator?.type !== T.VariableDeclarator || declarator.range[1] > name.range[0]) return undefined;
     const { init } = declarator;
     if (init && !isAbsentValue(init)) return constantOf(source, init, valueOfName);
-    // `let result; while (!result) …`
+    // In `let result; while (!result) …`, the variable starts as undefined, which `!` treats as false.
     return statementListOf(declarator.parent) && name.parent?.type === T.UnaryExpression ? false : undefined;
   };
   return constantOf(source, expression, valueOfName);
@@ -94,6 +96,7 @@ function isConstantLimit(context: FixContext, { loop, steps }: RetryLoop, test: 
   const isComparison = test.type === T.BinaryExpression;
   // `while (retries--)` counts down to zero.
   const gap = isComparison ? valueOf(test.right) - valueOf(test.left) : -valueOf(test);
+  // Whether the left side gains on the right one: it counts up, or the right side counts down.
   const rises = isComparison && (isRising(source, test.left, steps) ?? !isRising(source, test.right, steps));
   // `attempt > 1` is reached even if the counter starts at 1, but `attempt === 0` is a way to say "no limit".
   const isEquality = !isComparison || /^[=!]/.test(test.operator);

@@ -35,6 +35,7 @@ function leavesEmpty(source: Source, { body }: Handler, change: Change): boolean
 function propagation(context: FixContext, handler: Handler, removal: Change): Candidate<RemovalIds>[] {
   const { sourceCode } = context;
   const { parent } = handler;
+  // If nothing uses the result of a promise chain, its rejection would go unhandled.
   const canPropagate =
     handler.type === T.CatchClause ||
     (rejectionHandlerOf(parent) === handler && !discardOf(chainEnd(parent)));

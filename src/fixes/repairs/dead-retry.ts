@@ -52,6 +52,7 @@ export function withoutDeadRetry(context: FixContext): Repair[] {
   // A helper that runs any callback may get errors that do pass the test.
   if (!contains(handler.parent, call) || directOperationsAt(context, call).size === 0) return [];
   const removal = removalAround(context, deadTest);
+  // A path that the analysis has cut short might pass the test.
   return removal && !context.analysis.gapsAt(deadTest).has('cut')
     ? [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }]
     : [];

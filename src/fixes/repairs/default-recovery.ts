@@ -40,21 +40,23 @@ import { safetyAsDefault } from './safety-as-default.js';
 const MAX_GUESSES = 4;
 
 /**
- * The first choice is the branch for other application-recoverable errors, whatever it does. Any other branch
- * must be shown to replace the producer.
+ * The candidates that make a branch of the reported handler its default. The first choice is the branch for
+ * other application-recoverable errors. Any other is a guess, which must be shown to replace the producer.
  */
 export function defaultRecovery(context: FixContext): Unnamed[] {
   const { node: handler, detail } = context.finding;
   if (!isHandler(handler)) return [];
   const all = guardedRecoveriesOf(context, handler);
 
+  // With 'other-operation', the recovery that the finding refers to is for the errors of another call.
   const listed =
     detail === 'other-operation' ? [] : all.filter(({ divertsRecoverable }) => divertsRecoverable);
   const best = listed.findLast(({ mayReplace }) => mayReplace) ?? listed.at(-1);
 
   const passesWork = ({ owner, code }: GuardedRecovery): boolean =>
     code.some((statement) => mayResend(context, statement) || passesWorkOn(context, owner, statement));
-  const guesses = [...new Map(all.map((found) => [found.condition, found])).values()]
+  const onePerCondition = new Map(all.map((found) => [found.condition, found]));
+  const guesses = [...onePerCondition.values()]
     .filter((found) => found.mayReplace && !passesWork(found))
     .reverse()
     .flatMap((found) => asDefault(context, handler, found, 'replaces'));
@@ -138,16 +140,17 @@ function asDefault(
       skipsOnlyRecovery(statement, code) ||
       code.some((twin) => isSameCode(sourceCode, [twin], [statement])),
   };
-  const direct = needed.length === code.length && withoutCondition(context, found);
+  const unconditional = needed.length === code.length && withoutCondition(context, found);
+  // Only the branch that a whole test selects can be copied. An `else` is the default already.
   const copy = value && condition === branch.test && copied(sourceCode, branch, needed);
 
   const repairs: Repair[] = [];
-  if (direct) {
+  if (unconditional) {
     // If this is the branch that `--fix` may make the default, removing its test is better than a copy.
     const isAutofix =
       recovery === 'any' && code.some((statement) => statement === safeDefaultOf(context)?.close);
     const asAutofix = { applicability: SAFE, autofix: { is: 'add-default' } } as const;
-    repairs.push({ ...common, change: direct, ...(isAutofix && asAutofix) });
+    repairs.push({ ...common, change: unconditional, ...(isAutofix && asAutofix) });
   }
   const postponed = recovery === 'replaces' && withExitAfterRecovery(context, found);
   if (postponed) repairs.push({ ...common, change: postponed, raisesAt: undefined });
@@ -159,12 +162,12 @@ function asDefault(
     repairs.push({ ...common, change: copy, applicability });
   }
   // The last resort deletes the log line of the old default, and says so.
-  if (direct && throws) {
+  if (unconditional && throws) {
     const onlyLogs = (statement: TSESTree.Node): boolean =>
       onlyRecords(context, statement) && doesOnly(context, statement, 'log');
     repairs.push({
       ...common,
-      change: direct,
+      change: unconditional,
       applicability: weakest(common.applicability, DROPS_LOG),
       mayDrop: (statement) => common.mayDrop(statement) || onlyLogs(statement),
     });

@@ -41,8 +41,8 @@ export function errorToCallback({ sourceCode, target }: FixContext, fn: Function
 }
 
 /**
- * Whether the declared type of a callback takes any error first. `Error` does not do: node-rdkafka's error
- * type has no `name`.
+ * Whether the declared type of a callback takes any error first. A parameter of type `Error` does not,
+ * because node-rdkafka's error type has no `name`.
  */
 function acceptsError(source: Source, declared: TSESTree.TypeNode | undefined): boolean {
   const alias =

@@ -1,6 +1,4 @@
-/*
- * Removes a second send or abort from a handler. The call is replaced by what would happen if it failed too.
- */
+/* Removes a second send or abort from a handler, and replaces it with what would happen if it failed too. */
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
@@ -21,7 +19,7 @@ import { replaced, type Edit } from '../editing/change.js';
 import { limitsIn } from '../editing/counters.js';
 import { isTested } from '../editing/dead-branch.js';
 import { layoutOf } from '../editing/layout.js';
-import { errorNameOf, substituted } from '../editing/names.js';
+import { namedErrorOf, substituted } from '../editing/names.js';
 import { inlined } from '../editing/inlined.js';
 import { deleted, hoisted } from '../editing/removal.js';
 import {
@@ -36,10 +34,10 @@ import { directOperationsAt, localCallee, operationsIn } from '../calls.js';
 import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
 import { alwaysThrows, attemptOf, errorOf, styleOf } from '../preconditions/handlers.js';
-import { forced, forcedGuard, isPreferred } from './forced-test.js';
+import { forced, forcedGuard, prefersForcedGuard } from './forced-test.js';
 import { canForce, isLocal } from './forcible-tests.js';
 import type { Repair } from './repair.js';
-import { newExitOf } from './repair-safety.js';
+import { canThrow } from './repair-safety.js';
 
 /**
  * Whether the body of the second call's error handler, which only logs, would add nothing.
@@ -61,7 +59,7 @@ function addsNothing(context: FixContext, body: TSESTree.Node | undefined, befor
  * @param code - The second call, with its `try`, its `.catch()` or its callback.
  * @param second - The handler of the second call.
  */
-function handled(
+function replacedByHandler(
   context: FixContext,
   first: Handler,
   code: TSESTree.Node,
@@ -96,7 +94,7 @@ function handled(
  * If the second call has its own `try`, `.catch()` or callback, returns that construct and its handler. The
  * handler is missing if it cannot take the construct's place.
  */
-function guardAround(
+function ownHandlingOf(
   context: FixContext,
   handler: Handler,
   call: TSESTree.CallExpression,
@@ -126,14 +124,15 @@ function guardAround(
 /** Replaces a call with `throw error`, or with `Promise.reject(error)` where its promise is used. */
 function thrown(context: FixContext, call: TSESTree.Node, name: string): Edit | undefined {
   const value = call.parent?.type === T.AwaitExpression ? call.parent : call;
+  // The whole statement of `const result = await send()`.
   const stored = value !== call && assigneeOf(call)?.parent?.parent;
   const statement = awaitingStatement(call) ?? (styleOf(context) === 'sync' ? discardOf(call) : stored);
   if (statement) return replaced(statement.range, `throw ${name}${layoutOf(context.sourceCode).semicolon}`);
   return discardOf(call) ? undefined : replaced(value.range, `Promise.reject(${name})`);
 }
 
-/** For the call in `sleep(100).then(() => tx.abort())` or for that chain, returns both. */
-function withWait(
+/** The abort and the chain of `sleep(100).then(() => tx.abort())`, given either. Any other call is both. */
+function callAndChainOf(
   context: FixContext,
   node: TSESTree.CallExpression,
 ): readonly [call: TSESTree.CallExpression, chain: TSESTree.CallExpression] {
@@ -175,7 +174,7 @@ function limitsOfRecursion(
   return [...limitsIn(sourceCode, [handler], [...recursion.arguments, ...updates])];
 }
 
-/** A different function may do more than repeat the operation. */
+/** Whether a call is the operation itself, or calls the same function as the attempt. Another may do more. */
 const repeatsSameCall = (
   context: FixContext,
   attempt: TSESTree.Node,
@@ -192,7 +191,7 @@ const servesOtherErrors = (context: FixContext, attempt: TSESTree.Node): boolean
   (operationsIn(context, attempt).some((operation) => operation !== 'abort') ||
     hasOtherFailures(context, attempt));
 
-/** The second call is deleted with its arguments, so these must not assign or record anything. */
+/** Whether an argument assigns or records something, which would be lost with the second call. */
 const hasArgumentWithEffect = (context: FixContext, call: TSESTree.CallExpression): boolean =>
   call.arguments.some((argument) => !isFunction(argument) && mayDo(context, argument, 'write', 'record'));
 
@@ -203,8 +202,8 @@ function asFailure(
   call: TSESTree.CallExpression,
   errorName: string,
 ): Edit | undefined {
-  const [code, second] = guardAround(context, handler, call) ?? [];
-  if (code) return second ? handled(context, handler, code, second, errorName) : undefined;
+  const [code, second] = ownHandlingOf(context, handler, call) ?? [];
+  if (code) return second ? replacedByHandler(context, handler, code, second, errorName) : undefined;
   const isInline =
     enclosingFunction(call) === enclosingFunction(handler.body) &&
     (!isFunction(handler) || isChainCall(handler.parent));
@@ -215,11 +214,11 @@ function asFailure(
 function withoutLoggedAbort(context: FixContext, handler: Handler, call: TSESTree.CallExpression): Repair[] {
   const statement = awaitingStatement(call);
   const isLogged = statementsBefore(call, handler.range[0]).some((node) => onlyRecords(context, node));
-  if (context.finding.operation !== 'abort' || !isLogged || !statement || !newExitOf(handler)) return [];
+  if (context.finding.operation !== 'abort' || !isLogged || !statement || canThrow(handler)) return [];
   return [{ between: [handler], change: [deleted(context.sourceCode, statement)] }];
 }
 
-/** In a `catch` that rethrows, throwing the abort's error would replace the original one. */
+/** Whether a handler is inside a `catch` that rethrows. A throw there would replace the original error. */
 function isInCleanUp(handler: Handler): boolean {
   const outer = enclosingCatch(handler.parent);
   return outer !== undefined && alwaysThrows(outer.body);
@@ -231,25 +230,26 @@ export function withoutSecondCall(
   handler: Handler,
   repetition: TSESTree.CallExpression,
 ): Repair[] {
-  const [repeated, call] = withWait(context, repetition);
+  const [repeated, call] = callAndChainOf(context, repetition);
   const attempt = attemptOf(handler);
   const base = { between: [handler], autofix: { is: 'remove-repeat', attempt } } as const;
   const recursion = recursionIn(context, handler, call);
   const limits = recursion ? limitsOfRecursion(context, handler, recursion) : [];
   if (!limits.every(([test]) => canForce(context, test))) return [];
+  // A recursion with a limit is made to give up in its first attempt.
   if (limits.length > 0) return [{ ...base, change: limits.map(([test, value]) => forced(test, value)) }];
 
-  const error = errorNameOf(context.sourceCode, handler);
+  const error = namedErrorOf(context.sourceCode, handler);
   if (!error || hasArgumentWithEffect(context, repeated) || servesOtherErrors(context, attempt)) return [];
   if (!recursion && !repeatsSameCall(context, attempt, repeated)) return [];
 
-  const isGuarded = guardAround(context, handler, call) !== undefined;
+  const hasOwnHandler = ownHandlingOf(context, handler, call) !== undefined;
   const edit = asFailure(context, handler, call, error.name);
-  const raisesAt = recursion && !isGuarded ? newExitOf(handler) : undefined;
+  const raisesAt = recursion && !hasOwnHandler && !canThrow(handler) ? handler.parent : undefined;
   const failures: Repair[] = edit ? [{ ...base, change: [...error.binding, edit], raisesAt }] : [];
   const guards = forcedGuard(context, handler, call);
-  const deletions = isGuarded ? [] : withoutLoggedAbort(context, handler, call);
-  const prefersGuards = !isGuarded && isPreferred(guards, handler);
+  const deletions = hasOwnHandler ? [] : withoutLoggedAbort(context, handler, call);
+  const prefersGuards = !hasOwnHandler && prefersForcedGuard(guards, handler);
   const repairs = prefersGuards ? [...guards, ...failures] : [...failures, ...guards];
   if (deletions.length > 0 && isInCleanUp(handler)) return [...deletions, ...repairs.map(asSuggestion)];
 

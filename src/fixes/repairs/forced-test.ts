@@ -1,7 +1,4 @@
-/*
- * Replaces a test in a handler with `true` or `false`. The simplifier then removes the branch that cannot
- * run.
- */
+/* Replaces a test in a handler with `true` or `false`. The simplifier then removes the dead branch. */
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
@@ -21,7 +18,7 @@ import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.
 import { statementsOfDefault } from '../simplifier/switches.js';
 import { canForce } from './forcible-tests.js';
 import type { Repair } from './repair.js';
-import { newExitOf } from './repair-safety.js';
+import { canThrow } from './repair-safety.js';
 
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
 
@@ -54,7 +51,8 @@ function bypassAt(context: FixContext, guard: TSESTree.Node, repetition: TSESTre
   if (guard.type === T.SwitchCase) return bypassAtCase(context, guard);
   if (!isConditional(guard) || !canForce(context, guard.test)) return undefined;
 
-  // The value of the test that leads away from the retry.
+  // The value of the test that leads away from the retry. The guard itself stands for the repetition if it
+  // is the last statement of a handler in a loop, which goes on unless the branch leaves.
   const value =
     guard === repetition ? alwaysLeaves(guard.consequent) : !contains(guard.consequent, repetition);
   const change = [forced(guard.test, value)];
@@ -100,6 +98,7 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
       autofix: isSameFailure ? { is: 'remove-repeat', attempt: attemptOf(handler) } : undefined,
       applicability: weakest(safetyOfReaching(context, exceptResponses), closes ? RUNS_RECOVERY : SAFE),
       between: [handler],
+      // The fix may delete the retry, what follows it, and its preparation, such as a wait or a count.
       mayDrop: (statement) =>
         statement.range[0] > repetition.range[1] ||
         contains(statement, finding.node) ||
@@ -112,8 +111,8 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
  * Whether to try `forcedGuard` first: the branch for the other errors at most logs, aborts or closes, and the
  * handler can throw.
  */
-export const isPreferred = ([guard]: readonly Repair[], handler: Handler): boolean =>
-  guard?.applicability?.tier === 'autofix' && !newExitOf(handler);
+export const prefersForcedGuard = ([guard]: readonly Repair[], handler: Handler): boolean =>
+  guard?.applicability?.tier === 'autofix' && canThrow(handler);
 
 /**
  * Removes a test that no error passes. If the test is inside a predicate or stored in a constant, removes the
@@ -139,6 +138,7 @@ export function forcedDeadTest(context: FixContext): Repair[] {
   if (!removal && decision && isPure(decision.test)) {
     removal = decided(sourceCode, decision.test, decision.side, isPure);
   }
+  // A path that the analysis has cut short might pass the test.
   if (!removal || analysis.gapsAt(node).has('cut')) return [];
   return [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }];
 }

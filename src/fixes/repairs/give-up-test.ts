@@ -35,7 +35,8 @@ const inputsOf = (source: Source, node: TSESTree.Node): string[] =>
 function testsOutcome({ sourceCode, finding }: FixContext, test: TSESTree.Node): boolean {
   const { handler, node: retry } = finding;
   const errors = isHandler(handler) ? usesOf(sourceCode, errorOf(handler)) : [];
-  const isSet = (use: TSESTree.Node): boolean => isWritten(use) && contains(retry, use);
+  const isWrittenByRetry = (use: TSESTree.Node): boolean => isWritten(use) && contains(retry, use);
+  // A comparison such as `elapsed > timeout` is a limit even if the retry assigns its variable.
   if (test.type === T.BinaryExpression && /^[<>]/.test(test.operator)) {
     return errors.some((use) => contains(test, use));
   }
@@ -43,7 +44,9 @@ function testsOutcome({ sourceCode, finding }: FixContext, test: TSESTree.Node):
     .flatMap((node) => nodesIn(sourceCode, resolved(sourceCode, node)))
     .some(
       (node) =>
-        errors.includes(node) || lastNameOf(node) === 'isActive' || usesOf(sourceCode, node).some(isSet),
+        errors.includes(node) ||
+        lastNameOf(node) === 'isActive' ||
+        usesOf(sourceCode, node).some(isWrittenByRetry),
     );
 }
 
@@ -72,7 +75,7 @@ export function leavesGiveUpTest(
       )
       .map(({ test }) => test),
   );
-  // Any of several limits may have been reached first.
+  // A limit that stays would be tested after one attempt, when it may not have been reached.
   if (guards.some((test) => isKept(test, change))) return true;
   if (!isLoop(retry)) return false;
 

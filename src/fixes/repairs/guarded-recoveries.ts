@@ -22,7 +22,7 @@ export interface GuardedRecovery {
   /** The value of the condition that leads to the recovery. */
   readonly value: boolean;
   readonly code: StatementList;
-  /** It does more than log, abort and exit. */
+  /** It may replace the producer, because it does more than log, abort and exit. */
   readonly mayReplace: boolean;
   /** Other application-recoverable errors reach it. */
   readonly divertsRecoverable: boolean;
@@ -98,6 +98,7 @@ export function guardedRecoveriesOf(context: FixContext, handler: Handler): Guar
         reaches(context, test, (node) => analysis.errorTests.has(node)) ||
         (owner === handler && testsOnlyError(context, test, error)) ||
         isLocalFlag(sourceCode, test);
+      // `side` is the value for the finding's errors, which miss the recovery.
       const [condition, value] = widened(context, test, !side, error);
       const branch = isAboutFailure ? branchOf(condition) : undefined;
       if (!branch) return [];

@@ -50,14 +50,15 @@ export function asLastPass(context: FixContext, loop: LoopNode): Repair[] {
 
   const steps = stepsIn(source, loop);
   const limits = limitsIn(source, handlers, steps);
-  // A test of the counter that a success reaches has no single value. Neither has a counter that the head
-  // advances, once the head is gone.
-  const needsCount =
-    limitsIn(source, [loop.body, ...statementsAfter(loop)], steps).size > limits.size ||
-    headOf(loop)
-      .flatMap((part) => nodesIn(source, part).filter(isWritten))
-      .flatMap((counter) => usesOf(source, counter))
-      .some((use) => ![...headOf(loop), ...handlers].some((part) => contains(part, use)));
+  // Outside the handlers, a success reaches a test of the counter too, so it has no single value.
+  const testsCountOnSuccess =
+    limitsIn(source, [loop.body, ...statementsAfter(loop)], steps).size > limits.size;
+  if (testsCountOnSuccess) return [];
+  // The loop's head goes, so a counter that it advances would have the wrong value.
+  const needsCount = headOf(loop)
+    .flatMap((part) => nodesIn(source, part).filter(isWritten))
+    .flatMap((counter) => usesOf(source, counter))
+    .some((use) => ![...headOf(loop), ...handlers].some((part) => contains(part, use)));
   if (needsCount || ![...headOf(loop), ...limits.keys()].every((test) => canForce(context, test))) return [];
   return [
     { change: [...pass, ...Array.from(limits, ([test, value]) => forced(test, value))], between: handlers },

@@ -50,13 +50,14 @@ function hasOtherWork(context: FixContext, branch: readonly TSESTree.Node[]): bo
 export function withoutLiveTest(context: FixContext): Candidate<RemovalIds>[] {
   const { sourceCode, finding } = context;
   const { node, handler, detail } = finding;
+  // With the detail 'shared', the test also sees the errors of other calls.
   if (detail !== 'own' || !isHandler(handler) || !contains(handler, node)) return [];
   // A predicate of the project may be true for other errors too.
   if (node.type === T.CallExpression && functionOf(context, { source: sourceCode, node: node.callee })) {
     return [];
   }
-  // The reported predicate is named after abortable errors. The client's own, such as `isKafkaJSError`, only
-  // test.
+  // Two kinds of unread call count as pure: the reported predicate, whose name says that it tests for
+  // abortable errors, and the client's own predicates, such as `isKafkaJSError`.
   const isPure = (test: TSESTree.Node): boolean =>
     doesOnly(context, test, 'compute') ||
     (test.type === T.CallExpression &&

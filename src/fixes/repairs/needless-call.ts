@@ -24,7 +24,8 @@ function withoutLaterAbort(context: FixContext): Repair[] {
   const first = enclosingStatement(call);
   const second = sourceCode.getAncestors(node).findLast((outer) => outer.type === T.ExpressionStatement);
   if (kind !== 'abort-loop' || first?.type !== T.VariableDeclaration || !second) return [];
-  // The same expression as the first does not throw either, and aborts nothing that the first has skipped.
+  // The two must be the same expression. The second then aborts the same transactions, and cannot throw if
+  // the first could not.
   const isSame = first.declarations.some(({ init }) => init && isSameCode(sourceCode, [init], [second]));
   if (!isSame || !statementsBefore(second, first.range[0]).includes(first)) return [];
   return doesOnly(context, second, 'abort') ? [{ change: [deleted(sourceCode, second)], between: [] }] : [];

@@ -22,9 +22,7 @@ import { announcesRetry, isProse } from '../preconditions/prose.js';
 import { fatesIn } from '../verification/recovery.js';
 import { safetyOfEntering } from './attempt-count.js';
 
-/**
- * A loop may have run zero times. If a change removes the loop but keeps its body, that body now always runs.
- */
+/** The tier for removing a loop but keeping its body, which then runs even where the loop ran zero times. */
 export function safetyOfRemovedLoops(context: FixContext, change: Change): Applicability {
   const { sourceCode } = context;
   const loops = nodesTouchedBy(sourceCode, change)
@@ -43,6 +41,7 @@ export function safetyOfRemovedLoops(context: FixContext, change: Change): Appli
 function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext, change: Change): boolean {
   const statements = [node, handler?.parent ?? node].flatMap((part) => enclosingStatement(part) ?? []);
   const outer = statements.flatMap((statement) => enclosingTry(statement)?.handler ?? []);
+  // The statement that gives up after a loop, such as `throw new Error('out of retries')`.
   const endings = isLoop(node)
     ? siblingsAfter(node)
         .slice(0, 1)
@@ -74,12 +73,6 @@ export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Nod
   return fatesIn(analysis, finding.call).includes('exits') ? STOPS : OTHER_WORK;
 }
 
-/**
- * For a retry whose handler never throws, the place from which errors will now propagate. Undefined if it can
- * throw already.
- */
-export const newExitOf = (
-  { body, parent }: Handler,
-  place: TSESTree.Node = parent,
-): TSESTree.Node | undefined =>
-  exitsOf([body]).some(({ type }) => type === T.ThrowStatement) ? undefined : place;
+/** Whether a handler has a `throw`. If not, a repair that adds one lets errors escape for the first time. */
+export const canThrow = ({ body }: Handler): boolean =>
+  exitsOf([body]).some(({ type }) => type === T.ThrowStatement);

@@ -19,7 +19,7 @@ import { safetyOfProse, safetyOfRemovedLoops } from './repair-safety.js';
 
 /** An edit that follows from the path of a finding, before it is simplified. */
 export interface Repair extends Unnamed {
-  /** The code that ran between two attempts. */
+  /** The code that ran between two attempts, which may be none. Absent if the repair removes no retry. */
   readonly between?: readonly TSESTree.Node[];
   /** Whether it may delete a statement. By default it may delete any. */
   readonly mayDrop?: (statement: TSESTree.Node) => boolean;
@@ -33,7 +33,7 @@ function simplifiedRepair(
 ): Change | undefined {
   const deadCode = autofix?.is === 'remove-branch' ? autofix.deadCode : [];
   // A counter that has lost its `++attempts > 3` would be replaced with the wrong number.
-  const isCountOff = losesCount(context.sourceCode, change, []);
+  const isCountOff = losesCount(context.sourceCode, change);
   const full = simplified(
     context,
     change,
@@ -70,8 +70,11 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
   return [...byText.values()];
 }
 
-/** Whether an edit replaces a test such as `++attempts > 3`, although kept code reads that counter. */
-const losesCount = (source: Source, edit: Change, simplifiedEdit: Change): boolean =>
+/**
+ * Whether an edit replaces a test such as `++attempts > 3`, although a use of that counter survives
+ * `simplifiedEdit`. Without that argument, every use survives.
+ */
+const losesCount = (source: Source, edit: Change, simplifiedEdit: Change = []): boolean =>
   nodesTouchedBy(source, edit).some(
     (node) =>
       node.type === T.UpdateExpression &&

@@ -29,12 +29,14 @@ function onlyResendsAndLogs(context: FixContext, handler: TSESTree.CatchClause):
   // Another send, as to a dead-letter topic, is no resend.
   const sendsOtherRecord = (node: TSESTree.Node): boolean =>
     directOperationsAt(context, node).has('send') && !contains(finding.node, node);
+  const throwsOrReturnsValue = (exit: TSESTree.Node): boolean => 'argument' in exit && !!exit.argument;
+  // If a loop around the handler does the resend, a send or commit in the handler is other work.
   const isLoopWithSend = contains(finding.node, handler) && mayDo(context, handler, 'send', 'commit');
   return (
     doesOnly(context, handler, 'send', 'commit', 'log', 'sleep') &&
     !isLoopWithSend &&
     !nodesIn(sourceCode, handler).some(sendsOtherRecord) &&
-    !exitsOf([handler.body]).some((exit) => 'argument' in exit && exit.argument)
+    !exitsOf([handler.body]).some(throwsOrReturnsValue)
   );
 }
 

@@ -1,7 +1,4 @@
-/*
- * Finds the parts of a retry loop: its counters, its limits, and the code that runs once all attempts have
- * failed.
- */
+/* Finds the parts of a retry loop: its counters, its limits, and the code that gives up after it. */
 import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
@@ -42,7 +39,7 @@ export interface RetryLoop {
   readonly ending: Ending | undefined;
 }
 
-/** Undefined if the loop continues after a success. It then iterates over records, and must stay. */
+/** The parts of a retry loop. Undefined if it continues after a success: it then iterates over records. */
 export function retryLoopOf(
   source: Source,
   loop: LoopNode,
@@ -126,6 +123,8 @@ export function readsCounterOnSuccess(
   const { parent: attempt } = handler;
   const failureOnly = [...headOf(loop), handler, ...afterFailure, ...(ending?.holders ?? [])];
   const successSkipsUpdate = [attempt.block, ...siblingsAfter(attempt)].some(alwaysLeaves);
+  // A counter in the update of a `for` advances after the body. Only code after the loop sees that, and only
+  // if a success reaches the update.
   const isRead = (counter: TSESTree.Node): boolean => {
     const isInUpdate = 'update' in loop && loop.update !== null && contains(loop.update, counter);
     return usesOf(source, counter)

@@ -34,7 +34,7 @@ import { findingsOfHandler } from './guarded-recoveries.js';
 const isEverReplaced = (context: FixContext): boolean =>
   findingsOfHandler(context).some(({ call }) => fatesIn(context.analysis, call).includes('replaced'));
 
-/** Whether the handler aborts the transaction, as the analysis has seen or before the recovery's `code`. */
+/** Whether a path of the finding ends with an abort, or the handler aborts before the recovery's `code`. */
 function abortsTransaction(context: FixContext, handler: Handler, code: StatementList): boolean {
   const endsAborted = findingsOfHandler(context).some((finding) =>
     outcomesOf(finding, context.analysis).some((outcome) => outcome.isAborted),
@@ -49,8 +49,8 @@ function abortsTransaction(context: FixContext, handler: Handler, code: Statemen
 }
 
 /**
- * The tier for running a recovery by default. Refuses one that would exit, or close the producer without
- * replacing it, after an error that the program now survives.
+ * The tier for running the statements of a recovery by default. There is no fix if they would exit, or close
+ * the producer without replacing it, after an error that the unchanged program survives.
  */
 export function safetyAsDefault(
   context: FixContext,
@@ -59,9 +59,9 @@ export function safetyAsDefault(
   recovery: Unnamed['recovery'],
 ): Applicability {
   const { analysis, sourceCode } = context;
-  const reaching = safetyOfReaching(context, code);
-  const exits = reaching === NEEDS_RESTART;
-  const runsOtherCode = reaching === RUNS_RECOVERY;
+  const ofRecoveryCode = safetyOfReaching(context, code);
+  const exits = ofRecoveryCode === NEEDS_RESTART;
+  const runsOtherCode = ofRecoveryCode === RUNS_RECOVERY;
   const attempt = attemptOf(handler);
 
   // A failed commit may have succeeded, so the recovery must not requeue, as `queue.unshift(record)` does.
@@ -77,18 +77,20 @@ export function safetyAsDefault(
   const hasOverlap = analysis.allFindings.some(({ kind }) => kind === 'concurrent');
   if (mayBeInUse && closes && hasOverlap) return CLOSES_IN_USE;
 
-  if (recovery === 'replaces') return weakest(RECONNECTS, exits ? reaching : SAFE, doubt);
+  if (recovery === 'replaces') return weakest(RECONNECTS, exits ? ofRecoveryCode : SAFE, doubt);
   const onlyCloses = closes && !isEverReplaced(context);
-  if (runsOtherCode && !onlyCloses) return weakest(closes ? RECONNECTS : reaching, doubt);
+  if (runsOtherCode && !onlyCloses) return weakest(closes ? RECONNECTS : ofRecoveryCode, doubt);
 
   // What remains is a recovery that exits, or that does not create a producer itself.
+  // It would also run for errors that are not Kafka's, such as those of a database call in the same `try`.
   if (hasOtherFailures(context, attempt)) return STOPS;
-  const ofOverlap = mayBeInUse ? RUNS_RECOVERY : SAFE;
-  if (exits) return weakest(reaching, ofOverlap);
+  const safetyOfOverlap = mayBeInUse ? RUNS_RECOVERY : SAFE;
+  if (exits) return weakest(ofRecoveryCode, safetyOfOverlap);
+  // The program may carry on after its abort, which a closed producer would prevent.
   if (abortsTransaction(context, handler, code)) return LOSES_RECOVERY;
   if (mayBeInUse && onlyCloses) return CLOSES_IN_USE;
   const endsCommit = closes && mayResumeCommit(context, handler, code);
-  return weakest(reaching, ofOverlap, endsCommit ? ENDS_PENDING_COMMIT : SAFE);
+  return weakest(ofRecoveryCode, safetyOfOverlap, endsCommit ? ENDS_PENDING_COMMIT : SAFE);
 }
 
 /**

@@ -65,14 +65,14 @@ export function safetyOfHelper(
   const evaluated = [call.callee, ...call.arguments.filter((argument) => !isFunction(argument))];
   if (!evaluated.every((part) => doesOnly(context, part, 'compute'))) return OTHER_SHAPE;
   // A helper that does more than retry may return something else than its callback does.
-  const mayChangeResult = isResultUsed(call) ? OTHER_SHAPE : HELPER_DOES_MORE;
+  const ifHelperDoesMore = isResultUsed(call) ? OTHER_SHAPE : HELPER_DOES_MORE;
   // p-retry throws the error inside an `AbortError`. Without the helper, the caller would get the wrapper.
   const ofOptions =
     options.some(doesMore) || namesIn(sourceCode, work).has('AbortError') ? HELPER_DOES_MORE : SAFE;
 
   const [callee] = analysis.calleesAt(call);
   // A policy object, such as cockatiel's, may combine the retry with other policies.
-  if (callee?.kind !== 'function') return call.callee.type === T.Identifier ? ofOptions : mayChangeResult;
+  if (callee?.kind !== 'function') return call.callee.type === T.Identifier ? ofOptions : ifHelperDoesMore;
 
   // The helper may be declared in another file.
   const source = callee.node ? sourceCode : callee.at && parsedFiles(analysis, parse)(callee.at.file);
@@ -121,18 +121,18 @@ function safetyOfBody(
   });
   const afterFailure = (node: TSESTree.Node): boolean =>
     handlers.some((handler) => contains(handler, node)) || node.parent?.type === T.ThrowStatement;
-  const exceeds = (node: TSESTree.Node, ...allowed: Effect[]): boolean =>
+  const doesMoreThanWait = (node: TSESTree.Node, ...allowed: Effect[]): boolean =>
     [...effectsOf(context, node, source)].some(
       (effect) => !['compute', 'sleep', ...allowed].includes(effect),
     );
-  if (steps.some((step) => !afterFailure(step) && exceeds(step))) return OTHER_SHAPE;
+  if (steps.some((step) => !afterFailure(step) && doesMoreThanWait(step))) return OTHER_SHAPE;
 
   const { results, errors } = outcomesOfHelper(source, helper);
   const keepsResult = results.every(isOwnCall) && (results.length > 0 || !isResultUsed(call));
   if (!keepsResult) return isResultUsed(call) ? OTHER_SHAPE : HELPER_DOES_MORE;
   const rethrows =
     (handlers.length === 0 || errors.length > 0) && errors.every((error) => isCaught(source, error));
-  return rethrows && !steps.some((step) => exceeds(step, 'log')) ? SAFE : HELPER_DOES_MORE;
+  return rethrows && !steps.some((step) => doesMoreThanWait(step, 'log')) ? SAFE : HELPER_DOES_MORE;
 }
 
 /** The expressions that a function resolves with, and those that it throws or rejects with. */

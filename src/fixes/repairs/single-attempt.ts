@@ -8,16 +8,16 @@ import type { FixContext, Source } from '../candidate.js';
 import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
 import { indentAt, layoutOf, moved } from '../editing/layout.js';
 import { headOf, singlePass } from '../editing/loops.js';
-import { errorNameOf, substituted } from '../editing/names.js';
+import { namedErrorOf, substituted } from '../editing/names.js';
 import { endBefore, innerIndent, isThrowOf, statementListOf } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
 import { testsOnlyError } from '../preconditions/handlers.js';
 import { hasConstantAttempts } from './attempt-count.js';
-import { forced, forcedGuard, isPreferred } from './forced-test.js';
+import { forced, forcedGuard, prefersForcedGuard } from './forced-test.js';
 import { asLastPass } from './last-pass.js';
 import { canForce } from './forcible-tests.js';
 import type { Repair } from './repair.js';
-import { newExitOf } from './repair-safety.js';
+import { canThrow } from './repair-safety.js';
 import {
   copiesOf,
   isAfterRetry,
@@ -31,7 +31,7 @@ import {
 /** The repairs for a loop that repeats a failed operation, best first. */
 export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, loop: LoopNode): Repair[] {
   const { sourceCode: source } = context;
-  const error = errorNameOf(source, handler);
+  const error = namedErrorOf(source, handler);
   if (!error || enclosingFunction(handler) !== enclosingFunction(loop)) return [];
   const retry = retryLoopOf(source, loop, handler);
   if (retry && testsCounterLater(source, retry)) return [];
@@ -39,29 +39,32 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
   // The place from which the handler starts the next attempt.
   const repetition = continuesIn(handler)[0] ?? handler.body.body.at(-1) ?? handler.body;
   const guards = forcedGuard(context, handler, repetition).map((guard) => ({ ...guard, autofix: undefined }));
-  const once = retry && asLastAttempt(context, retry);
-  if (!once) return [...(retry ? [] : asLastPass(context, loop)), ...guards];
+  const lastAttempt = retry && asLastAttempt(context, retry);
+  if (!lastAttempt) return [...(retry ? [] : asLastPass(context, loop)), ...guards];
   // The code that gives up after the loop, such as `throw lastError`, moves into the handler.
   if (retry.ending) {
     return [
-      { ...once, change: [...once.change, ...endingInHandler(context, retry, retry.ending, error.name)] },
+      {
+        ...lastAttempt,
+        change: [...lastAttempt.change, ...endingInHandler(context, retry, retry.ending, error.name)],
+      },
     ];
   }
 
   const rethrow = (): Piece[] => [`throw ${error.name}${layoutOf(source).semicolon}`];
   const rethrowing = {
-    ...once,
+    ...lastAttempt,
     change: [
-      ...once.change,
+      ...lastAttempt.change,
       ...error.binding,
       ...leavingHandler(source, retry, continuesIn(handler), rethrow),
     ],
     autofix: undefined,
-    raisesAt: newExitOf(handler, loop),
+    raisesAt: canThrow(handler) ? undefined : loop,
   };
   return [
-    ...(canFallThrough(context, retry) ? [once] : []),
-    ...(isPreferred(guards, handler) ? guards : []),
+    ...(canFallThrough(context, retry) ? [lastAttempt] : []),
+    ...(prefersForcedGuard(guards, handler) ? guards : []),
     ...(canRethrow(context, retry, error.name) ? [rethrowing] : []),
     ...guards,
   ];
@@ -86,6 +89,7 @@ function asLastAttempt(context: FixContext, retry: RetryLoop): Repair | undefine
   const pass = singlePass(source, loop);
   if (!pass || readsCounterOnSuccess(source, retry)) return undefined;
   if (![...headOf(loop), ...failureLimits.keys()].every((test) => canForce(context, test))) return undefined;
+  // An autofix needs a last attempt whose failure it can imitate. For a send, the limit must be a constant.
   const hasLastAttempt = finding.kind === 'resend' ? hasConstantAttempts(context, retry) : retry.isBounded;
   return {
     change: [...pass, ...Array.from(failureLimits, ([test, value]) => forced(test, value))],
@@ -111,8 +115,8 @@ const hasCleanUp = (context: FixContext, { afterFailure, afterEither }: RetryLoo
   );
 
 /**
- * An added `throw` must not bypass clean-up, or the retry's own way to give up, such as `break` or a fallback
- * value.
+ * Whether a `throw` can be added to the handler. It must not bypass clean-up, or the retry's own way to give
+ * up, such as `break` or a fallback value.
  */
 function canRethrow(context: FixContext, retry: RetryLoop, errorName: string): boolean {
   const { handler, failureLimits } = retry;

@@ -7,7 +7,7 @@ import { assigneeOf } from '../../support/syntax/usage.js';
 import { isGlobalName, usesOf } from '../../support/syntax/variables.js';
 import { SAFE, UNKNOWN_CALLERS } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { guardOf } from '../editing/abort-guard.js';
+import { abortGuardAt } from '../editing/abort-guard.js';
 import { inserted, replaced } from '../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, lineBreakAt, moved } from '../editing/layout.js';
 import { namesIn, sharesVariables } from '../editing/names.js';
@@ -132,7 +132,7 @@ function abortBeforeExits(
   );
   const change = exits.flatMap((exit) => {
     // The abort must not replace the error being handled or about to be thrown.
-    const guard = isFailure(exit) ? guardOf(context, exit) : '';
+    const guard = isFailure(exit) ? abortGuardAt(context, exit) : '';
     return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
   });
   // An abort before a normal exit can reject where the function could not, so callers must be checked.
@@ -168,7 +168,7 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const [start] = rangeWithComments(sourceCode, first);
   const [, stop] = rangeWithComments(sourceCode, last);
   const outer = indentAt(sourceCode, start);
-  const guard = guardOf(context, first);
+  const guard = abortGuardAt(context, first);
   if (guard === undefined) return [];
   const handler = [' catch (error) {', `await ${abort}${guard}${semicolon}`, `throw error${semicolon}`];
   const pieces = ['try ', ...inBlock(sourceCode, [start, stop]), handler.join(newline + outer + indent)];

@@ -14,10 +14,11 @@ import { announcesRetry } from '../preconditions/prose.js';
  * @param old - The same statement in the linted text.
  */
 export function isBackoff(context: FixContext, node: TSESTree.Node, old: TSESTree.Node): boolean {
-  const givesUp = siblingsAfter(old).some(
+  // Before a `throw` or an exit that was already there, the statement is part of giving up.
+  const isOnWayOut = siblingsAfter(old).some(
     (next) => alwaysLeaves(next) && !isJump(next) && next.type !== T.ReturnStatement,
   );
-  if (givesUp || !doesOnly(context, old, 'sleep', 'log')) return false;
+  if (isOnWayOut || !doesOnly(context, old, 'sleep', 'log')) return false;
   if (mayDo(context, old, 'sleep')) return true;
 
   // The statement is inside a branch of the handler, or follows an exit for the other errors.

@@ -47,7 +47,7 @@ export const foldFlag: Rewrite = (source, node, { isPure }) => {
   return tests.length > 0 && tests.map(({ range }) => replaced(range, String(value.value)));
 };
 
-/** How much `n++` or `n -= 1` adds. */
+/** How much `n++` or `n -= 1` adds. NaN for any other assignment. */
 function incrementOf(source: Source, step: TSESTree.Node): number {
   if (step.type === T.UpdateExpression) return step.operator === '++' ? 1 : -1;
   const isStep = step.type === T.AssignmentExpression && /^[+-]=$/.test(step.operator);
@@ -98,9 +98,10 @@ function withNumber(source: Source, read: TSESTree.Node, value: number): Edit | 
 
 /** Replaces the reads of a counter that no longer counts. Its declaration is then unused, and goes too. */
 export const inlineCounter: Rewrite = (source, node, { onlyArgumentOf }) => {
-  const isLocal =
+  // A counter is a variable with its initial value, or a parameter with its only argument.
+  const isVariable =
     node.type === T.VariableDeclarator && statementListOf(node.parent) && node.parent.kind !== 'const';
-  const [counter, start] = isLocal
+  const [counter, start] = isVariable
     ? [node.id, node.init]
     : [node.type === T.AssignmentPattern ? node.left : node, onlyArgumentOf(node)];
   if (start?.type !== T.Literal || typeof start.value !== 'number') return undefined;

@@ -28,20 +28,26 @@ export function edited(
 ): Draft | undefined {
   const changed = new ChangedText(source.text, change);
   const next = isConsistent(change) ? parse(changed.text) : undefined;
-  const originOf = (at: number): number | undefined =>
-    origins ? origins[changed.oldOffset(at) ?? -1] : changed.oldOffset(at);
+  const originOf = (at: number): number | undefined => {
+    const previous = changed.oldOffset(at);
+    return origins && previous !== undefined ? origins[previous] : previous;
+  };
   return (
     next && { source: next, origins: Array.from({ length: changed.text.length }, (_, at) => originOf(at)) }
   );
 }
 
-/** The node of the linted text that a node of a draft comes from. Only those are known to the analysis. */
-export function originalOf(
+/**
+ * The node of the linted text that has the same first character as a node of a draft, and the same type.
+ * Undefined if there is none, as for new code. The analysis knows only the nodes of the linted text.
+ */
+export function originalNodeOf(
   { sourceCode }: FixContext,
   { origins }: Draft,
   { range, type }: TSESTree.Node,
 ): TSESTree.Node | undefined {
-  const start = origins[range[0]] ?? -1;
+  const start = origins[range[0]];
+  if (start === undefined) return undefined;
   let node = sourceCode.getNodeByRangeIndex(start) ?? undefined;
   while (node?.range[0] === start && node.type !== type) node = node.parent;
   return node?.range[0] === start ? node : undefined;
@@ -66,15 +72,17 @@ function appendCharacter(pieces: Piece[], character: string, origin: number | un
  */
 export function changeOf(
   { source, origins }: Draft,
-  [start, end]: TSESTree.Range,
-  old: TSESTree.Range,
+  rangeInDraft: TSESTree.Range,
+  rangeInLintedText: TSESTree.Range,
 ): Change {
+  const [start, end] = rangeInDraft;
   const edits: Edit[] = [];
   let pieces: Piece[] = [];
   // The offset in the linted text after the last character that has stayed.
-  let [next] = old;
+  let [next] = rangeInLintedText;
   for (let at = start; at <= end; at++) {
-    const origin = at === end ? old[1] : origins[at];
+    // The end counts as a character that has stayed, so that it completes the last edit.
+    const origin = at === end ? rangeInLintedText[1] : origins[at];
     if (origin === undefined || origin < next) {
       appendCharacter(pieces, source.text.charAt(at), origin);
       continue;
@@ -90,7 +98,7 @@ export function changeOf(
  * The smallest node of the linted text that holds all the old code in a node of a draft. Undefined if all of
  * that is new.
  */
-export function sourceOf(
+export function enclosingOriginalOf(
   { sourceCode }: FixContext,
   { origins }: Draft,
   { range }: TSESTree.Node,

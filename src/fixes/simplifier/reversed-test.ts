@@ -16,7 +16,7 @@ import type { FixContext } from '../candidate.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { isResponse } from '../preconditions/after-abort.js';
 import { errorOf } from '../preconditions/handlers.js';
-import { originalOf, sourceOf, type Draft } from './draft.js';
+import { originalNodeOf, enclosingOriginalOf, type Draft } from './draft.js';
 import { statementsOfCase } from './switches.js';
 
 /** The statements or expressions that run on one side of a test. */
@@ -45,6 +45,7 @@ function leadToRetry(sides: readonly Side[], retry: TSESTree.Node): boolean[] {
       side.some((node) => contains(node, retry)) ||
       exitsOf(side).some(({ type }) => type === T.ContinueStatement),
   );
+  // If no side holds the retry, it follows the test, and each side that does not leave reaches it.
   return holdRetry.includes(true) ? holdRetry : sides.map((side) => !side.some(alwaysLeaves));
 }
 
@@ -52,6 +53,7 @@ function leadToRetry(sides: readonly Side[], retry: TSESTree.Node): boolean[] {
  * Whether every path through some code reaches a statement or expression that passes a test.
  *
  * @param sidesAt - The sides to follow where the code branches.
+ * @param isReachedLater - The answer for the code that follows. The statements are visited from the last.
  */
 function alwaysReaches(
   code: Side,
@@ -77,8 +79,10 @@ export function reversesTest(context: FixContext, draft: Draft): boolean {
   const { source } = draft;
   const handler = nodesIn(source, source.ast)
     .filter(isHandler)
-    .find(({ body }) => finding.handler && sourceOf(context, draft, body)?.parent === finding.handler);
-  // `if (isHarmless(error)) return;` before a retry of all other errors keeps its sense.
+    .find(
+      ({ body }) => finding.handler && enclosingOriginalOf(context, draft, body)?.parent === finding.handler,
+    );
+  // If even a fenced producer is retried, the test does not select the mild errors, so it cannot be reversed.
   const retriesFatalErrors =
     finding.rows.size > 0 &&
     analysis.retriedErrorsOf(finding.call).some(({ row }) => row === 'ProducerFencedException');
@@ -93,26 +97,26 @@ export function reversesTest(context: FixContext, draft: Draft): boolean {
   // The sides that have led to the retry in the linted text.
   const retrySides: typeof sidesOf = (node) => {
     const sides = sidesOf(node);
-    const old = sides && originalOf(context, draft, node);
+    const old = sides && originalNodeOf(context, draft, node);
     const oldSides = old && sidesOf(old);
     if (!sides || oldSides?.length !== sides.length) return failureSides(node);
     const leads = leadToRetry(oldSides, finding.node);
     return leads.includes(true) ? sides.filter((_, index) => leads[index]) : sides;
   };
 
-  // Beside a branch that throws, one that only aborts is for abortable errors. Otherwise it gets fatal ones.
+  // In a handler that could already throw, an abort is a deliberate reaction, so it counts as escalating.
   const hadThrow =
     isHandler(finding.handler) &&
     exitsOf([finding.handler.body]).some(({ type }) => type === T.ThrowStatement);
   const escalates = (node: TSESTree.Node): boolean => {
     const rejects = node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Promise.reject';
     if (node.type === T.ThrowStatement || rejects || isResponse(source, node, error)) return true;
-    const old = originalOf(context, draft, node);
+    const old = originalNodeOf(context, draft, node);
     if (!old) return false;
     return mayDo(context, old, 'exit') || (hadThrow && mayDo(context, old, 'abort'));
   };
   const reacts = (node: TSESTree.Node): boolean => {
-    const old = originalOf(context, draft, node);
+    const old = originalNodeOf(context, draft, node);
     return escalates(node) || (old !== undefined && !doesOnly(context, old, ...PASSIVE, 'assign'));
   };
   return [escalates, reacts].some(

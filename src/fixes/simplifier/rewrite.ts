@@ -8,9 +8,9 @@ import type { Target } from '../target.js';
 export interface Facts {
   readonly target: Target;
   readonly isPure: IsPure;
-  /** The expression that a parameter always gets, now that no recursive call passes another. */
+  /** The argument that all remaining calls pass for a parameter, if the fix has removed a recursive call. */
   readonly onlyArgumentOf: (parameter: TSESTree.Node) => TSESTree.Node | undefined;
 }
 
-/** A step of the simplifier. It keeps the meaning of the program. */
+/** A step of the simplifier. It keeps the meaning of the program. A falsy result means it does not apply. */
 export type Rewrite = (source: Source, node: TSESTree.Node, facts: Facts) => Change | false | undefined;

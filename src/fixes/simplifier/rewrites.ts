@@ -41,6 +41,7 @@ const foldConstant: Rewrite = (source, node, { isPure }) => {
 
 const removeDeadCode: Rewrite = (source, node) => {
   const before = siblingBefore(node);
+  // A function declaration is hoisted, so earlier code may call it.
   return before && alwaysLeaves(before) && !isFunction(node) && [deleted(source, node)];
 };
 
@@ -68,8 +69,7 @@ const mergeExits: Rewrite = (source, node) => {
   const exit = branch.at(-1);
   if (!exit || !alwaysLeaves(exit) || sharesVariables(source, branch, [exit])) return undefined;
   const following = siblingsAfter(node);
-  // In an error-first callback, `return done()` and a final `done()` are the same, because the result is
-  // ignored.
+  // The result of an error-first callback is ignored, so `return done()` is the same as a final `done()`.
   const fn = ownerEndedBy(following[0] ?? node);
   const isCallback = fn && isFunction(fn) && !fn.async && 'arguments' in fn.parent && !isChainCall(fn.parent);
   const forms =
@@ -86,7 +86,7 @@ const removeHandler: Rewrite = (source, node) => {
   const rejects =
     result?.type === T.CallExpression &&
     globalPathOf(source, result.callee) === 'Promise.reject' &&
-    usesOf(source, error).includes(result.arguments[0] ?? result);
+    usesOf(source, error).some((use) => use === result.arguments[0]);
   const rethrows = body.type === T.BlockStatement && isRethrow(body.body, error);
   return (rejects || rethrows || isEmptyBlock(attemptOf(node))) && withoutHandler(source, node);
 };
@@ -119,7 +119,7 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
   if (
     !statementListOf(node.parent) ||
     !stores.every((store) => store !== undefined) ||
-    !isLocal(source, node)
+    !hasAllUses(source, node)
   ) {
     return undefined;
   }
@@ -131,10 +131,11 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
   };
 
   // In `let isSent, attempt = 0;`, only one declarator goes.
-  const item = withoutItem(node.parent.declarations, node)?.change;
-  if (!isPure(item ? node : node.id)) return undefined;
+  const fromList = withoutItem(node.parent.declarations, node)?.change;
+  // Such a declarator goes with its value. The value of a single one is left to `withoutStore`.
+  if (!isPure(fromList ? node : node.id)) return undefined;
   const edits = [
-    ...(item ?? [withoutStore(node.parent, node.init)]),
+    ...(fromList ?? [withoutStore(node.parent, node.init)]),
     ...stores.map((store, index) => {
       const assignment = uses[index]?.parent;
       return withoutStore(store, assignment?.type === T.AssignmentExpression ? assignment.right : null);
@@ -143,8 +144,8 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
   return edits.every((edit) => edit !== undefined) && edits;
 };
 
-/** Whether a draft has all the uses of a variable. */
-const isLocal = ({ ast }: Source, { parent }: TSESTree.VariableDeclarator): boolean =>
+/** Whether a draft has all the uses of a variable. If it is the only statement, the users may be omitted. */
+const hasAllUses = ({ ast }: Source, { parent }: TSESTree.VariableDeclarator): boolean =>
   parent.parent !== ast || ast.body.length > 1;
 
 /** The first version of ECMAScript that allows `catch {`. */
@@ -165,6 +166,7 @@ const removeMember: Rewrite = (source, node) => {
   const isPrivate = key.type === T.PrivateIdentifier || node.accessibility === 'private';
   if (!isPrivate || !value || !(isFunction(value) || value.type === T.Literal)) return undefined;
   const isUsed = nodesIn(source, parent).some((other) => {
+    // A decorator may register the member, which counts as a use.
     if (other.type === T.Decorator) return other.parent === node;
     return other !== key && other.type === key.type && isSameCode(source, [other], [key]);
   });

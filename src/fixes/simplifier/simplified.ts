@@ -24,7 +24,7 @@ import { isSameCode } from '../editing/statements.js';
 import { withCommentsOnOwnLines } from '../editing/trailing-comments.js';
 import { doesOnly } from '../effects.js';
 import { isBackoff } from './backoff.js';
-import { changeOf, edited, originalOf, sourceOf, type Draft } from './draft.js';
+import { changeOf, edited, originalNodeOf, enclosingOriginalOf, type Draft } from './draft.js';
 import { reversesTest } from './reversed-test.js';
 import type { Rewrite } from './rewrite.js';
 import { REWRITES } from './rewrites.js';
@@ -64,12 +64,14 @@ export function simplified(
 ): Change | undefined {
   const { sourceCode } = context;
   const { text, ast } = sourceCode;
-  const [codeStart, codeEnd] = spanOf([ast.body[0] ?? ast, ast.body.at(-1) ?? ast]);
-  // Only the declaration that has the edit is parsed again. The text before the file's first statement and
-  // after its last stays in the draft, and `head` and `tail` are the lengths of that text.
-  const unit = declarationAround(context, edit);
-  const omitted = unit ? [removed([codeStart, unit[0]]), removed([unit[1], codeEnd])] : [];
-  const [head, tail] = unit ? [codeStart, text.length - codeEnd] : [0, 0];
+  // These ranges are in the linted text. To parse less, the draft omits all statements but the edited one.
+  const [codeStart, codeEnd] = spanOf(ast.body.length > 0 ? ast.body : [ast]);
+  const declaration = declarationAround(context, edit);
+  const omitted = declaration
+    ? [removed([codeStart, declaration[0]]), removed([declaration[1], codeEnd])]
+    : [];
+  // The comments before the file's first statement and after its last stay in the draft, around that one.
+  const [headLength, tailLength] = declaration ? [codeStart, text.length - codeEnd] : [0, 0];
 
   let draft = edited(context, { source: sourceCode }, [...omitted, ...edit]);
   for (let step = 0; draft && step < MAX_STEPS; step++) {
@@ -80,9 +82,10 @@ export function simplified(
       draft = edited(context, draft, withCommentsOnOwnLines(source, change));
       continue;
     }
-    if (hasLeftover(context, draft, nodes)) return undefined;
+    if (hasNewUselessCode(context, draft, nodes)) return undefined;
     if (between.length > 0 && reversesTest(context, draft)) return undefined;
-    return changeOf(draft, [head, source.text.length - tail], unit ?? [0, text.length]);
+    const rangeInDraft: TSESTree.Range = [headLength, source.text.length - tailLength];
+    return changeOf(draft, rangeInDraft, declaration ?? [0, text.length]);
   }
   return undefined;
 }
@@ -96,61 +99,72 @@ function nextStep(
   rewrites: readonly Rewrite[],
 ): Change | undefined {
   for (const node of between.length > 0 ? nodes.filter(({ type }) => type === T.ExpressionStatement) : []) {
-    const old = originalOf(context, draft, node);
+    const old = originalNodeOf(context, draft, node);
     if (old && between.some((code) => contains(code, old)) && isBackoff(context, node, old)) {
       return [deleted(draft.source, node)];
     }
   }
 
+  // Code that the fix has written has no original, and counts as pure.
   const wasPure = (old: TSESTree.Node | undefined): boolean => !old || doesOnly(context, old, 'compute');
   const before = { target: context.target, isPure: wasPure, onlyArgumentOf: () => undefined };
   const now = {
     ...before,
-    isPure: (node: TSESTree.Node) => wasPure(sourceOf(context, draft, node)),
+    isPure: (node: TSESTree.Node) => wasPure(enclosingOriginalOf(context, draft, node)),
     onlyArgumentOf: (node: TSESTree.Node) => onlyArgumentOf(context, draft, node),
   };
   for (const rewrite of rewrites) {
     for (const node of nodes) {
       const change = rewrite(draft.source, node, now);
-      const old = change && originalOf(context, draft, node);
-      if (change && !(old && rewrite(context.sourceCode, old, before))) return change;
+      if (!change) continue;
+      const old = originalNodeOf(context, draft, node);
+      const wasPossible = old && rewrite(context.sourceCode, old, before);
+      if (!wasPossible) return change;
     }
   }
   return undefined;
 }
 
-/** If a draft has lost a function's recursive calls, the argument or default that all other calls use. */
+/**
+ * The argument, or default value, that a parameter gets in all remaining calls of its function. Undefined
+ * unless the draft has lost a recursive call. Without `publish(attempt + 1)`, it is the `0` of `publish(0)`.
+ */
 function onlyArgumentOf(
   context: FixContext,
   draft: Draft,
   parameter: TSESTree.Node,
 ): TSESTree.Node | undefined {
   const { sourceCode } = context;
-  const old = isFunction(parameter.parent ?? parameter) ? originalOf(context, draft, parameter) : undefined;
+  if (!parameter.parent || !isFunction(parameter.parent)) return undefined;
+  const old = originalNodeOf(context, draft, parameter);
   const fn = old?.parent;
   if (!fn || !isFunction(fn)) return undefined;
   const position = parametersOf(fn).findIndex((other) => other === old);
-  const all = position < 0 ? [] : (referencesTo(sourceCode, fn) ?? []);
-  const kept = all.filter((use) => !contains(fn, use) || draft.origins.includes(use.range[0]));
-  const [first, ...others] = kept.map((use) => {
+  // The node is the function's name or body.
+  if (position < 0) return undefined;
+  const uses = referencesTo(sourceCode, fn) ?? [];
+  // A use outside the function remains, although the draft may omit it.
+  const remaining = uses.filter((use) => !contains(fn, use) || draft.origins.includes(use.range[0]));
+  const [first, ...others] = remaining.map((use) => {
     const call = use.parent?.type === T.CallExpression && use.parent.callee === use ? use.parent : undefined;
     if (!call || call.arguments.some(({ type }) => type === T.SpreadElement)) return undefined;
     return call.arguments[position] ?? (old.type === T.AssignmentPattern ? old.right : undefined);
   });
   const isOnlyOne = first && others.every((other) => other && isSameCode(sourceCode, [first], [other]));
-  return isOnlyOne && kept.length < all.length ? first : undefined;
+  const hasLostRecursion = remaining.length < uses.length;
+  return isOnlyOne && hasLostRecursion ? first : undefined;
 }
 
 /** Whether a draft has gained an empty branch, a constant test or a loop that runs once. */
-const hasLeftover = (context: FixContext, draft: Draft, nodes: readonly TSESTree.Node[]): boolean =>
+const hasNewUselessCode = (context: FixContext, draft: Draft, nodes: readonly TSESTree.Node[]): boolean =>
   nodes.some((node) => {
     if (node.type === T.IfStatement && isEmptyBlock(node.consequent)) {
-      return !isEmptyBlock(originalOf(context, draft, node.consequent) ?? node);
+      const oldBranch = originalNodeOf(context, draft, node.consequent);
+      return !oldBranch || !isEmptyBlock(oldBranch);
     }
-    if (!isLoop(node)) return isBoolean(node) && isTested(node) && !originalOf(context, draft, node);
-    const old = originalOf(context, draft, node);
-    return (
-      alwaysEnds(draft.source, node, node.body) &&
-      !(old && isLoop(old) && alwaysEnds(context.sourceCode, old, old.body))
-    );
+    if (isBoolean(node) && isTested(node)) return !originalNodeOf(context, draft, node);
+    if (!isLoop(node) || !alwaysEnds(draft.source, node, node.body)) return false;
+    const oldLoop = originalNodeOf(context, draft, node);
+    const ranOnceBefore = oldLoop && isLoop(oldLoop) && alwaysEnds(context.sourceCode, oldLoop, oldLoop.body);
+    return !ranOnceBefore;
   });

@@ -26,7 +26,7 @@ import { limited, type Candidate, type FixContext, type Source } from '../../can
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
 import { indentAt, isFirstOnLine, moved } from '../../editing/layout.js';
-import { errorNameOf } from '../../editing/names.js';
+import { namedErrorOf } from '../../editing/names.js';
 import {
   awaitingStatement,
   conditional,
@@ -227,7 +227,7 @@ function rethrowBeforeAbort(
   { statement, condition }: LateAbort,
   handler: TSESTree.CatchClause,
 ): Candidate<'rethrowEnded' | 'resumeCommit'>[] {
-  const named = errorNameOf(source, handler);
+  const named = namedErrorOf(source, handler);
   if (!named || !contains(handler, statement)) return [];
   const { name, binding } = named;
   const { test, resumes } = condition;
