@@ -66,7 +66,9 @@ export interface RuleParts<
   readonly candidates?: (context: FixContext) => readonly Candidate<NoInfer<FixIds>>[];
 }
 
-/** A rule of this plugin, with what it takes of the analysis and what it says of it. */
+/**
+ * An ESLint rule, with the extra members through which the command line gets its findings and their texts.
+ */
 export type Rule = TSESLint.RuleModule<string, Options, RuleDocs> & {
   readonly name: string;
   readonly kinds: readonly FindingKind[];
@@ -96,7 +98,7 @@ export function createRule<
   const messageOf = (finding: Finding): FullMessage =>
     fullMessageOf({ messages, choose: ruleMessageOf }, finding);
   const offered = new WeakMap<Finding, Offer<FixIds>>();
-  // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file.
+  // ESLintUtils.RuleCreator is not used, because it clones a rule's options for every file.
   return {
     name,
     meta: {
@@ -109,6 +111,7 @@ export function createRule<
     },
     create(context) {
       if (isFileSkipped(context.sourceCode, context)) return {};
+      // Tell the analysis that this rule is on, so that it can choose among the rules that see one mistake.
       switchOn(kinds, context.sourceCode, context, context.options[0]?.takePrecedence);
       return {
         'Program:exit'() {
@@ -123,6 +126,7 @@ export function createRule<
           for (const finding of findings) {
             const offer = offers?.get(finding);
             const described = finding.describedAs ?? finding;
+            // `offerFor` may be asked with either of the two findings.
             if (offer) offered.set(finding, offer).set(described, offer);
             const { fix = null, suggest = [] } = offer ?? {};
 

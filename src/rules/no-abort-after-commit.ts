@@ -27,7 +27,7 @@ function messageIdOf({
   }
 }
 
-/** Anticipates `no-unguarded-abort`, which is silent about an abort while this rule reports it. */
+/** Adds the advice of `no-unguarded-abort`, which would report this abort as soon as this report is fixed. */
 const andGuard = ({ isAbortUnguarded }: Finding): string =>
   isAbortUnguarded ? ", and catch the abort's own error" : '';
 

@@ -44,10 +44,12 @@ function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' 
   }
 }
 
-/** The sentence that follows the first step, unless the code recovers already. */
+/**
+ * The advice to recover, which follows the first sentence of the help. Empty if the code recovers already.
+ */
 function thenRecover(finding: Finding): Advice {
   if (finding.isRecovered) return '';
-  // A consumer is told to exit, and no step follows that.
+  // A consumer is told to exit, which cannot be left to a caller.
   const isLeftToCaller = finding.mayBeRecoveredByCaller && !servesConsumer(finding);
   const orByCaller = isLeftToCaller ? ' A caller may do that instead.' : '';
   return advice` ${recoveryAfterAbort(finding)}${orByCaller}`;
@@ -113,7 +115,7 @@ export const noAbortableHandlingAroundAbort = createRule({
   kinds: ['abortable-test', 'abort-loop'],
   message(finding) {
     const messageId = messageIdOf(finding);
-    // The example shows best why a second abort is useless if it is an error that no abort can repair.
+    // The message names an error that breaks the producer, which shows best why a second abort is useless.
     const about = REPEATED_ABORT.categories.filter((category) => !leavesProducerUsable(category));
     const data = {
       thenRecover: thenRecover(finding),

@@ -21,6 +21,7 @@ function adviceFor(finding: Finding): Advice {
   }
   if (finding.hasRunner) return 'Rethrow the error, so that the runner aborts the transaction.';
   if (finding.isInConsumer) return withRecovery(finding, 'Do not commit');
+  // An installed package runs the transaction, so the user's code cannot abort it.
   if (finding.producerOwner !== undefined) return 'Rethrow the error, so that the transaction is aborted.';
   const abort = `Abort instead of committing, and ${passErrorOn(finding)}`;
   return breaksOnFailedSend(finding.client) ? withRecovery(finding, abort) : `${abort}.`;

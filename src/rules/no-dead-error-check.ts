@@ -28,6 +28,7 @@ function messageOf(
   const field = path ? `${path}.${property}` : property;
   if (finding.detail === 'runner') return { messageId: 'runnerError' };
   const advice = branchAdvice(finding);
+  // `throws` is no field: the test itself throws, because it reads a table of codes that does not exist.
   if (property === 'throws') {
     return { messageId: 'throws', data: { advice: advice ?? tableAdvice(finding, spelling) } };
   }
@@ -37,7 +38,9 @@ function messageOf(
       data: { advice: advice ?? 'Move this check before that one, or remove it.' },
     };
   }
-  if (spelling === 'true' || spelling === property) {
+  // `error.fatal === true` or `error.fatal`.
+  const isFlagTest = spelling === 'true' || spelling === property;
+  if (isFlagTest) {
     return { messageId: 'deadFlag', data: { field, advice: advice ?? flagAdvice(finding, property) } };
   }
   const isNumber = /^-?\d+$/.test(spelling);
@@ -51,7 +54,7 @@ function messageOf(
   };
 }
 
-/** Whether a test is the whole condition of an `if`, and is false, unlike `error.type !== 'FENCED'`. */
+/** Whether a dead test keeps its `if` branch from running. With `!==`, the branch always runs instead. */
 function blocksBranch(test: TSESTree.Node): boolean {
   const isNegated = test.type === T.BinaryExpression && test.operator.startsWith('!');
   return test.parent?.type === T.IfStatement && !isNegated;
@@ -61,6 +64,7 @@ function blocksBranch(test: TSESTree.Node): boolean {
 const consequenceOf = ({ detail, node }: Finding): string =>
   detail === 'recovers' && blocksBranch(node) ? ', so this branch never runs' : '';
 
+/** What the help asks for, read from its text, so that the fix does the same. */
 function advisedFor(finding: Finding): Advised {
   // The help asks to remove the check, but to keep the recovery that it guards.
   if (finding.detail === 'recovers') return 'correction';

@@ -33,9 +33,11 @@ const whereToExit = ({ client, isInConsumer, catchesBadRecords }: Finding): stri
     ? ' Exit in the handler: a CRASH listener runs too late.'
     : '';
 
-function endingOf({ endedBy }: Finding): string {
-  if (!endedBy) return '';
-  const place = endedBy.file ? `at ${endedBy.file}:${endedBy.line}` : `on line ${endedBy.line}`;
+function handlerSentenceOf({ swallowedBy }: Finding): string {
+  if (!swallowedBy) return '';
+  const place = swallowedBy.file
+    ? `at ${swallowedBy.file}:${swallowedBy.line}`
+    : `on line ${swallowedBy.line}`;
   return ` The handler ${place} does not recover.`;
 }
 
@@ -107,7 +109,7 @@ export const noDefunctProducerReuse = createRule({
     about: ['application-recoverable'],
     data: {
       close: closeMethodOf(finding.client),
-      ending: endingOf(finding),
+      ending: handlerSentenceOf(finding),
       whereToExit: whereToExit(finding),
       // The message of a remote finding already ends with a place in that file.
       ...(finding.remote && finding.detail === 'next-call' && { call: wordsOf(finding).method }),

@@ -23,8 +23,9 @@ const MESSAGE_IDS = {
 
 const ITERATION = /^(?:forEach|map|flatMap|filter|some|every|from)$/;
 
-/** An `await` before `items.map(async …)` or a timer does not wait for the calls in the callback. */
+/** Where to put the `await`. One before `items.map(async …)` does not wait for the callback. */
 function howToWait({ node, offender, remote }: Finding): string {
+  // The report is at the client's call itself, or at a call into another file.
   if (node === offender || remote) return 'Await it';
   if (ITERATION.test(calledMethod(node)?.name ?? '')) {
     return 'Use a `for...of` loop instead, and await each call';
@@ -81,7 +82,8 @@ export const noFloatingTransactionCall = createRule({
   kinds: ['floating'],
   message(finding) {
     const { client, operation, hasRunner, detail } = finding;
-    // The runner waits for the calls that its callback has made before it commits.
+    // A runner waits for its callback's calls before it commits, so nothing is pending; only the error is
+    // lost.
     const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
     const advice = hasRunner
       ? 'Catch that error in the callback, and act on its `outcome`.'

@@ -32,6 +32,7 @@ export const noOutdatedRunner: Rule = {
     if (!fault) return {};
     return {
       Program() {
+        // The first line of the comment with which a generated runner starts.
         const head = context.sourceCode.getAllComments().find(({ value }) => value.startsWith(' Runs Kafka'));
         if (!head) return;
         const advice = joined(fault);

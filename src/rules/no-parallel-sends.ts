@@ -31,6 +31,7 @@ export const noParallelSends = createRule({
   kinds: ['parallel-sends'],
   message(finding) {
     const { parallelSends } = profileOf(finding.client).behaviour;
+    // A string holds for every release of the client. An object names the first release that is safe.
     return typeof parallelSends === 'string'
       ? { messageId: 'parallel' }
       : { messageId: 'parallelBefore', data: parallelSends };

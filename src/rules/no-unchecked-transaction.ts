@@ -37,7 +37,7 @@ export const noUncheckedTransaction: Rule = {
     switchOn([], sourceCode, context);
     return {
       'Program:exit'() {
-        // A line gets one message.
+        // Skip the lines that another rule, or this one, has reported already.
         const lines = new Set(reportedFindings(sourceCode, context).map(({ node }) => node.loc.start.line));
         for (const { at, cause } of uncheckedTransactionsOf(sourceCode, context)) {
           if (lines.has(at.line)) continue;

@@ -51,6 +51,7 @@ export const noUnrecoveredProducer = (allRules: () => readonly Rule[]): Rule => 
     return {
       'Program:exit'() {
         for (const kept of keptProducersOf(sourceCode, context, asksForRecovery(allRules()))) {
+          // Not all importers were analysed, and one of them may recover.
           if (kept.isSearchCut) continue;
           const loc = headOf(kept.node, sourceCode);
           const messageId = messageIdOf(kept);

@@ -87,6 +87,7 @@ export const requireCompleteAnalysis: Rule = {
       'Program:exit'() {
         for (const limit of analysisOf(sourceCode, context)?.limits ?? []) {
           const { kind, node, remote, isInCaller } = limit;
+          // Only a caller of a transaction was cut off. `check` prints a note for that.
           if (isInCaller) continue;
 
           // A limit of the whole file is reported at its start.

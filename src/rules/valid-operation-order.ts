@@ -30,6 +30,7 @@ const MESSAGE_IDS = {
 
 function adviceAfterAbort(finding: Finding): Advice {
   if (finding.isInConsumer) return recoveryAdvice(finding);
+  // After an abortable or configuration error, the commit has certainly not succeeded.
   const isRefused = !breaksOnFailedEnd(finding.client) && isRefusal({ ...finding, operation: 'commit' });
   if (finding.failure === 'commit' && !isRefused) {
     return `Rethrow the error after the abort. The commit may have succeeded, so ${wordsOf(finding).leaveRecords}.`;
@@ -41,7 +42,7 @@ function adviceAfterAbort(finding: Finding): Advice {
   );
 }
 
-/** Advice to make such a call earlier would turn an abort into a commit, or the reverse. */
+/** Whether a call ends a transaction a second time. The usual advice, to call it earlier, would be wrong. */
 const isSecondEnd = ({ detail, operation }: Finding): boolean =>
   detail === 'ended' && (operation === 'commit' || operation === 'abort');
 

@@ -67,6 +67,7 @@ export const validTransactionCall = createRule({
       messageId: absent === undefined ? MESSAGE_IDS[finding.detail] : 'missingProperty',
       data: {
         ...(method !== undefined && { method: `\`${method}()\`` }),
+        // The check leaves the advice empty if the client has no method for that operation.
         ...(advice === '' && { advice: 'Remove the call.' }),
       },
     };

@@ -48,7 +48,9 @@ export interface SilenceReason {
   readonly at: Location;
 }
 
-/** A silence reason, if there is such a place. */
+/**
+ * The reason with the code that causes it. Undefined without a place, so `condition && site` may be passed.
+ */
 export const silenceReasonAt = (
   place: Site | Location | false | undefined,
   reason: SilenceKind,

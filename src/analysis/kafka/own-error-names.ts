@@ -2,7 +2,7 @@
  * A client that has the Java client's methods need not have its error names. One throws `KafkaTimeoutError`,
  * and another sets `error.errorCode` to 120. This guesses which Java exceptions such a name or code means.
  */
-import { ABORTABLE, exceptionsSaidBy, type Exceptions } from '../name-guesses/errors.js';
+import { ABORTABLE, exceptionsSuggestedBy, type Exceptions } from '../name-guesses/errors.js';
 import { oncePer } from '../../support/memoize.js';
 import { isCanonicalName, rowByProtocolCode } from '../../taxonomy/index.js';
 import { spellingIn } from '../domain/named-tests.js';
@@ -28,5 +28,5 @@ export const respellingIn = oncePer((test: Term): Respelling | undefined => {
   const flag = isErrorPath(test) ? fieldNameOf(test) : undefined;
   const spelling = flag && ABORTABLE.test(flag) ? flag : spellingIn(test);
   if (!spelling || isCanonicalName(spelling) || /^(?:KafkaException|Error)$/.test(spelling)) return undefined;
-  return { spelling, exceptions: exceptionsSaidBy(spelling, libraryNameOf(other)) };
+  return { spelling, exceptions: exceptionsSuggestedBy(spelling, libraryNameOf(other)) };
 });

@@ -13,7 +13,7 @@ export const looksLikeRetrying = (name: string): boolean => /retr[iy]|backoff|at
 export const looksLikeContainer = (name: string): boolean => /(?:scope|container)$/i.test(name);
 
 const THROWING_WORDS = /^(?:throw|rethrow|assert|invariant|unreachable|bail|fatal|redirect)$/;
-/** As methods, these usually return: `job.fail()`, `controller.abort()`, `response.notFound()`. */
+/** These throw as functions. As methods they usually return: `job.fail()`, `controller.abort()`. */
 const THROWING_FUNCTIONS =
   /^(?:(?:fail|abort|halt|ensure|expect|check|require|must)(?:[A-Z_]|$)|(?:notFound|forbidden|unauthorized|badRequest)$)/;
 
@@ -34,6 +34,7 @@ function looksLikeNotifying(name: string, owner: string, isAwaited: boolean): bo
  * commit after an abort.
  */
 export function looksLikeThrowing(path: readonly string[], isAwaited = false): boolean {
+  // A plain function, such as `fail()`, is treated like a method of `this`.
   const [name = '', owner = 'this'] = path.slice(-2).reverse();
   // AdonisJS's `response.abort()` throws.
   if (owner === 'response' && name === 'abort') return true;
@@ -64,6 +65,6 @@ export const looksLikeCommandBus = (name: string): boolean => /^(?:commandB|b)us
 export const LIBRARY_METHODS =
   /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|post|put|patch|use|set|create|save|update|delete|execute|next)$/;
 
-/** A receiver with such a name is not named after a particular file. */
+/** Receiver names that are too common to suggest a file: `producer` need not come from `producer.ts`. */
 export const GENERAL_NOUNS =
   /^(?:producer|consumer|client|transaction|console|logger|service|manager|handler|controller|repository|helper|utils?)$/;

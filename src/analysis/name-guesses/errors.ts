@@ -28,12 +28,14 @@ export const errorAskedFor = (path: readonly string[], argument = ''): string | 
     ? exceptionNamedBy(argument)
     : undefined;
 
-/** The Java classes that may pass: `any` for `KafkaProtocolError`, and undefined for `ValidationError`. */
+/**
+ * The Java exceptions that a name may mean: `any` for `KafkaProtocolError`, undefined for `ValidationError`.
+ */
 export type Exceptions = readonly string[] | 'any' | undefined;
 
 export const ABORTABLE = /abortable|(?:requires?|must|needs?).?abort|abort.?required/i;
 /** The first pattern that matches decides. */
-const WORDS: readonly (readonly [RegExp, Exceptions])[] = [
+const EXCEPTIONS_BY_WORDS: readonly (readonly [RegExp, Exceptions])[] = [
   [/(?:no[nt].?|un)(?:abortable|retr[iy]able|recoverable)/i, 'any'],
   [ABORTABLE, ['TransactionAbortableException']],
   [/time[d_ -]*out|deadline/i, ['TimeoutException']],
@@ -43,35 +45,37 @@ const WORDS: readonly (readonly [RegExp, Exceptions])[] = [
 ];
 
 /** Words in the name of a class, or of its package, that suggest a client and not the application. */
-const OF_CLIENT =
+const CLIENT_WORDS =
   /kafka|broker|produce|protocol|leader|coordinator|replica|deliver|send|publish|transaction|txn|fatal/i;
-const OF_MESSAGING = /event|stream|messag|bus\b/i;
+const MESSAGING_WORDS = /event|stream|messag|bus\b/i;
 /** Words that suggest another system, as in `DatabaseTimeoutError`. */
-const OF_OTHERS = /database|db(?![a-z])|sql|query|mongo|redis|http|fetch|(?<![a-z])lock/i;
+const OTHER_SYSTEM_WORDS = /database|db(?![a-z])|sql|query|mongo|redis|http|fetch|(?<![a-z])lock/i;
 
 /**
  * The errors that a class name or a code suggests: `TimeoutException` for `KafkaDeadlineError`.
  *
  * @param origin - The package and the name of an imported class, as in `got:TimeoutError`.
  */
-export function exceptionsSaidBy(spelling: string, origin = ''): Exceptions {
+export function exceptionsSuggestedBy(spelling: string, origin = ''): Exceptions {
   // A record that never left the client, as with a full queue, may be sent again.
   if (/(?:queue|buffer).?full|seriali[sz]|encod/i.test(spelling)) return undefined;
 
-  const isOfClient = OF_CLIENT.test(`${origin} ${spelling}`);
+  const isOfClient = CLIENT_WORDS.test(`${origin} ${spelling}`);
   const isProtocolStyle = /^[A-Z]+_[A-Z_]+$/.test(spelling);
   // `AuthorizationError` and `InvalidRequestError` are as likely to be the application's own.
   const named = isOfClient || isProtocolStyle ? exceptionNamedBy(spelling) : undefined;
   if (named) return [named];
 
-  const isOfOtherPackage = origin.includes(':') && !OF_MESSAGING.test(origin);
-  if (!isOfClient && (isOfOtherPackage || OF_OTHERS.test(spelling))) return undefined;
+  const isOfOtherPackage = origin.includes(':') && !MESSAGING_WORDS.test(origin);
+  if (!isOfClient && (isOfOtherPackage || OTHER_SYSTEM_WORDS.test(spelling))) return undefined;
 
-  const suggested = WORDS.find(([pattern]) => pattern.test(spelling))?.[1];
+  const suggested = EXCEPTIONS_BY_WORDS.find(([pattern]) => pattern.test(spelling))?.[1];
   return suggested ?? (isOfClient ? 'any' : undefined);
 }
 
-/** A search may have other words too, as in `/abortable|concurrent/` and `includes('abortable state')`. */
+/**
+ * Finds "abortable", unless negated, in a text that code searches for, as in `includes('abortable state')`.
+ */
 export const ABORTABLE_TEXT = /(?<!no[nt].{0,4}|un)abortable/i;
 
 /** The category that the words of a test suggest. */

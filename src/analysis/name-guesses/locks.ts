@@ -12,7 +12,7 @@ export const looksLikeLock = (name: string): boolean =>
   /^(?:wait|take|once|setnx)$|^waitFor/i.test(name) ||
   wordsIn(name).some((word) => /(?<![bc])lock|^acquire$|mutex|semaphore|^leases?$/.test(word));
 
-/** A call with the argument `'SELECT pg_advisory_lock(1)'` or `'NX'` may wait for a lock too. */
+/** A call with the argument `'SELECT pg_advisory_lock(1)'`, or Redis's `'NX'`, may wait for a lock too. */
 export const looksLikeLockArgument = (text: string): boolean =>
   /(?<![bc-])lock(?!ed)|\bNX\b|FOR UPDATE(?! SKIP)/i.test(text);
 

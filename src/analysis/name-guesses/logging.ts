@@ -5,13 +5,13 @@ const LOG_LEVELS = /^(?:log|warn|warning|info|debug|trace|verbose|silly|notice|c
 const LOG_FUNCTIONS = /^(?:log|logger|debug|warn|info|trace|print)$/;
 const RECORDING_METHODS =
   /^(?:capture(?:Exception|Message|Error)|record(?:Exception|Error)|noticeError|track(?:Exception|Error)|log(?:Error|Exception|Warn|Warning|Failure)|reportError|labels|increment|inc|dec|decrement|observe|gauge|histogram|timing|setAttributes?|setStatus|addEvent|setTag|startTimer|addBreadcrumb)$/;
-/** These may do more than record, so the method's first word must say that it records. */
+/** Receivers that may do more than record. A call on one counts only if it starts with a recording verb. */
 const MONITORS = /^(?:counter|gauge|histogram|monitor|monitoring|stat)s?$/;
 const RECORDING_VERBS = /^(?:add|set|mark|count|inc|increment|record|report|track|capture|log|error)$/;
-/** What these record may open a circuit or fail a health check. */
+/** Words that show that a call may do more than record, such as open a circuit or fail a health check. */
 const SUPERVISING_WORDS =
   /^(?:health|liveness|readiness|breaker|circuit|watchdog|supervisor|fatal|and|or|then|throw|rethrow)$/;
-/** Any other `error('text')` may exit, answer a request, fail a job or end a stream. */
+/** Receivers whose `error('text')` logs. On any other, it may exit, answer a request or fail a job. */
 const LOGGING_OWNERS = /^(?:ctx|context|runtime|app|diagnostics|diag|audit|journal|l|lg)$/;
 
 /** Whether a call is like `log()`, `anything.warn()`, `appLogger.write()` or `counter.add()`. */

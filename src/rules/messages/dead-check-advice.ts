@@ -41,12 +41,14 @@ function isChecked({ liveTests, client }: Finding, field: string, value?: string
   );
 }
 
-const covered = (spelling: string): string => `Remove the check: the handler already checks ${spelling}.`;
+const alreadyChecks = (spelling: string): string =>
+  `Remove the check: the handler already checks ${spelling}.`;
 
-function checkFor(finding: Finding, { field, name, on }: ErrorSpelling, property: string): string {
+function spellingAdvice(finding: Finding, { field, name, on }: ErrorSpelling, property: string): string {
   const spelled = field === 'code' ? constantAccess(finding.client, name) : name;
   const value = field === 'code' || field === 'class' ? `\`${spelled}\`` : `'${name}'`;
-  if (isChecked(finding, field === 'class' ? 'instanceof' : field, name)) return covered(`for ${value}`);
+  if (isChecked(finding, field === 'class' ? 'instanceof' : field, name))
+    return alreadyChecks(`for ${value}`);
   if (field === 'class') return `Check for ${value}.`;
   if (on === 'inner') return `Use \`findBy('${field}', ${value})\`.`;
   if (on === 'cause') return `Check \`cause.${field}\` for ${value}.`;
@@ -54,10 +56,10 @@ function checkFor(finding: Finding, { field, name, on }: ErrorSpelling, property
   return field === property ? `Check for ${value}.` : `Check \`${field}\` for ${value}.`;
 }
 
-const checkFlag = (finding: Finding, flag: string): string =>
-  isChecked(finding, flag) ? covered(`\`${flag}\``) : `Check \`${flag}\`.`;
+const checkFlagAdvice = (finding: Finding, flag: string): string =>
+  isChecked(finding, flag) ? alreadyChecks(`\`${flag}\``) : `Check \`${flag}\`.`;
 
-/** Advice for a check whose branch makes it wrong, or not enough, to correct the check. */
+/** Advice for a check whose branch retries or recovers. Only correcting such a check would be wrong. */
 export function branchAdvice({ detail }: Finding): string | undefined {
   if (detail === 'repeats') {
     return 'Remove the check instead of correcting it: the retry that it guards would be wrong.';
@@ -72,8 +74,9 @@ export function flagAdvice(finding: Finding, flag: string): Advice {
   const { client, operation } = finding;
   const meaning = FLAG_MEANINGS.find((pattern) => pattern.test(flag));
   const synonym = flagMatching(finding, meaning);
-  if (synonym !== undefined && synonym !== flag) return checkFlag(finding, synonym);
+  if (synonym !== undefined && synonym !== flag) return checkFlagAdvice(finding, synonym);
 
+  // The field by which this client tells its errors apart. Fencing only serves as a sample.
   const { field } = errorSpellingOf('ProducerFencedException', client, operation) ?? {};
   if ((field !== 'code' && field !== 'type') || !neverOccurs(client, flag, true)) return REMOVE;
   if (ABORTABLE.test(flag)) return abortableAdvice(finding);
@@ -110,7 +113,7 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
   const variants = commonVariants(finding);
 
   if (variants.some(({ layers }) => matches(layers[0]))) return unwrappedAdvice(finding, property, value);
-  if (isChecked(finding, property, value)) return covered('the nested error for it');
+  if (isChecked(finding, property, value)) return alreadyChecks('the nested error for it');
   if (variants.some(({ layers }) => matches(layers[1]))) {
     return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;
   }
@@ -122,10 +125,10 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
 
 /** Advice for a value that the caught error itself can have. */
 function unwrappedAdvice(finding: Finding, property: string, value: string | number): string {
-  // Without a path the spelling is right, but only another form of the call raises that error, such as one
-  // with a callback.
+  // `path` is empty if the test reads the error itself, not its `cause`. The spelling is then right, but only
+  // another form of the call raises that error, such as one with a callback.
   if (!finding.quoted?.['path']) return REMOVE;
-  if (isChecked(finding, property, value)) return covered('the error itself for it');
+  if (isChecked(finding, property, value)) return alreadyChecks('the error itself for it');
   return `This error is not wrapped: check ${property === 'instanceof' ? '' : `\`${property}\` of `}the error itself.`;
 }
 
@@ -143,7 +146,7 @@ function respellingAdvice(
     return `Remove this comparison: the same condition already covers '${meant}'.`;
   }
   if (near !== undefined) {
-    return isChecked(finding, property, near) ? covered(`for '${near}'`) : `Check for '${near}'.`;
+    return isChecked(finding, property, near) ? alreadyChecks(`for '${near}'`) : `Check for '${near}'.`;
   }
   return (row && rowAdvice(finding, row, property)) ?? REMOVE;
 }
@@ -151,7 +154,7 @@ function respellingAdvice(
 function rowAdvice(finding: Finding, row: RowId, property: string): string | undefined {
   const { client, operation } = finding;
   const spelling = errorSpellingOf(row, client, operation);
-  if (spelling) return checkFor(finding, spelling, property);
+  if (spelling) return spellingAdvice(finding, spelling, property);
   const flag = categoryOf(row, operation) === 'producer-abortable' && flagMatching(finding, ABORTABLE);
-  return flag ? checkFlag(finding, flag) : undefined;
+  return flag ? checkFlagAdvice(finding, flag) : undefined;
 }

@@ -121,7 +121,7 @@ export function errorNameAmong(
 ): string | undefined {
   const usual = errorSpellingOf(row, client, operation);
   const names = spellingsOf(variants, row, client).flatMap(({ name, on }) => (on === usual?.on ? name : []));
-  // Each kind of timeout is an error of its own. Another code for fencing would read like the one that is
-  // handled.
+  // If the usual name is not among them, any timeout will do, since each kind is an error of its own. Not so
+  // for fencing: a second code for it would look like the one that the handler already tests for.
   return names.find((name) => name === usual?.name) ?? (row === 'TimeoutException' ? names[0] : undefined);
 }

@@ -14,10 +14,11 @@ const MAX_TITLE_CONDITIONS = 2;
 const MAX_CODE_LENGTH = 50;
 const SEE_CHECK = 'Run `kafka-transactions check` for all conditions.';
 
-const appended = (sentences: readonly string[]): string => sentences.map((text) => ` ${text}`).join('');
+const withLeadingSpaces = (sentences: readonly string[]): string =>
+  sentences.map((text) => ` ${text}`).join('');
 
 export const descriptionText = (template: string, { data, conditions }: Description<string>): string =>
-  filledIn(template, { ...data, remaining: appended(conditions.map(({ text }) => text)) });
+  filledIn(template, { ...data, remaining: withLeadingSpaces(conditions.map(({ text }) => text)) });
 
 /** Puts quoted code on one line, and leaves out the middle of a long one. */
 function shortened(code: string): string {
@@ -41,7 +42,7 @@ export function titleData(template: string, { data = {}, conditions }: Descripti
   for (let count = MAX_TITLE_CONDITIONS; ; count--) {
     const sentences = candidates.slice(0, count);
     if (count < candidates.length) sentences.push(SEE_CHECK);
-    const title = { ...code, remaining: appended(sentences) };
+    const title = { ...code, remaining: withLeadingSpaces(sentences) };
     if (count === 0 || filledIn(template, title).length <= MAX_TITLE_LENGTH) return title;
   }
 }

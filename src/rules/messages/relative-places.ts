@@ -19,7 +19,7 @@ const withPlaces = (finding: Finding, change: PlaceChange): Finding => ({
   remote: change(finding.remote),
   remoteCall: change(finding.remoteCall),
   remoteRelated: change(finding.remoteRelated),
-  endedBy: change(finding.endedBy),
+  swallowedBy: change(finding.swallowedBy),
 });
 
 export const findingRelativeTo = (folder: string, finding: Finding): Finding =>

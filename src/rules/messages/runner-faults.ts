@@ -1,7 +1,7 @@
 /* The printed runners that are known to lose or duplicate records. */
 import { runnerCommentIn, type RunnerComment } from '../../analysis/project/runner-comment.js';
 
-/** The worst that each can do. */
+/** For each client and version of a generated runner, its worst fault. */
 export const RUNNER_FAULTS: readonly (readonly [RunnerComment['client'], version: string, fault: string])[] =
   [
     ['kafkajs', '0.3.0', 'lose or duplicate records when a leader moves or sends overlap'],
@@ -52,6 +52,7 @@ function formatFlagOf(text: string, file: string): string {
 
 /** Names the fault and the command that replaces the file, if it is such a runner. */
 export function runnerFaultIn(text: string, file: string): { problem: string; help: string } | undefined {
+  // A runner whose comment names no version is from 0.3.0.
   const { client, version = '0.3.0' } = runnerCommentIn(text) ?? {};
   const row = RUNNER_FAULTS.find(([listed, printed]) => listed === client && printed === version);
   if (!row) return undefined;

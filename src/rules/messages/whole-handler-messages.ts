@@ -1,6 +1,6 @@
 /**
- * The suggestions that both reports of a handler offer, if it aborts after a commit and swallows the error.
- * The first report also has them alone.
+ * The descriptions of the fixes that repair two mistakes of one handler at once: an abort after a commit, and
+ * a swallowed error. Both rules offer them.
  */
 export const WHOLE_HANDLER_MESSAGES = {
   checkActiveAndRethrow: 'Abort only if `{{test}}`, and rethrow `{{name}}`.{{remaining}}',

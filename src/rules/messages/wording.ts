@@ -34,7 +34,7 @@ interface Example {
 
 type Errors = Pick<Finding, 'rows' | 'variants' | 'client' | 'operation'> & { isGuessed?: boolean };
 
-/** @param about - The categories to prefer. */
+/** Chooses a finding's example: a familiar error that has a name, preferably of a category in `about`. */
 export function exampleOf(
   { rows, variants, client, operation, isGuessed }: Errors,
   about: readonly Category[] = [],
@@ -45,7 +45,7 @@ export function exampleOf(
   );
   const candidates = [...familiar.filter((variant) => about.includes(categoryIn(variant))), ...familiar];
 
-  const named = (variant: ErrorVariant): NamedError | undefined => {
+  const nameOf = (variant: ErrorVariant): NamedError | undefined => {
     const { row } = variant;
     if (row === 'unknown' || row === 'local') return undefined;
     // librdkafka can flag a timeout's or a fencing code as abortable, which would be a confusing example.
@@ -68,8 +68,8 @@ export function exampleOf(
     return name === undefined ? undefined : { row, name };
   };
 
-  const example = candidates.find(named) ?? candidates[0];
-  return example && { category: categoryIn(example), error: named(example) };
+  const example = candidates.find(nameOf) ?? candidates[0];
+  return example && { category: categoryIn(example), error: nameOf(example) };
 }
 
 /**
@@ -122,7 +122,9 @@ export function ifResumable({ client }: Finding): string {
   return test === undefined ? 'after a timeout' : `if \`${test}\``;
 }
 
-/** How to tell the caller of a failure. If a helper only returns, its timer marks the rows as sent. */
+/**
+ * How to tell the caller of a failure. In a timer, the whole run must end, or it marks the records as sent.
+ */
 export const passFailureOn = (finding: Finding, rethrow?: string): string =>
   finding.isLastHandler
     ? 'end the whole run without marking its records as sent'

@@ -33,7 +33,7 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
       const { state, site, operation, session, client } = event;
       if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
 
-      // The error whose handler aborts. The failure of an earlier abort is passed over.
+      // The error whose handler makes this abort: the last one that does not come from an earlier abort.
       const earlier = state.errors.findLast(({ table }) => table?.operation !== 'abort')?.origins[0];
       const parts = {
         kind: 'abort-after-commit',
@@ -43,7 +43,7 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
         client,
         operation: 'commit',
         call: session.end ?? site,
-        unless: () => silenceReasonAt(cleanUps.has(site) && site, 'clean-up-abort'),
+        unless: () => (cleanUps.has(site) ? silenceReasonAt(site, 'clean-up-abort') : undefined),
       } as const;
 
       if (session.phase === 'committed' && state.errors.every(isCertainAndNotFromBegin)) {

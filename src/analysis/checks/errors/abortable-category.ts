@@ -1,9 +1,9 @@
 /*
  * Rule: no-abortable-handling-around-abort
  *
- * Reports a second abort behind a comparison of the first one's category with `producer-abortable`. The
- * look-ups of `./taxonomy` are evaluated, so this compares two constants, and is no test of the error that
- * error-checks.ts would see.
+ * Reports a handler that aborts again if the category of an abort's error is `producer-abortable`. The
+ * analysis evaluates a call such as `categoryOf(error)` to a constant. The comparison then has two constants
+ * and no error, so error-checks.ts does not see it.
  *
  * Reported:
  *   const categoryOf = (error) => (error.retriable ? 'producer-retriable' : 'application-recoverable');

@@ -39,7 +39,7 @@ export interface AbortHandling {
    * The calls of functions that tested an abort's error before the abort was retried. They are keyed by
    * location, so all levels of a recursion count as one call.
    */
-  readonly beforeResume: Set<Location | undefined>;
+  readonly beforeRetry: Set<Location | undefined>;
   /**
    * The calls from a handler to a classifier, that is, to code that also tests for Kafka errors other than
    * abortable ones.
@@ -54,12 +54,12 @@ const otherOriginsOf = ({ record }: AbortableTest): ErrorOrigin[] =>
   [...record.origins.values()].filter(({ call }) => call?.table.operation !== 'abort');
 
 /** Whether a test is in a call that has examined an abort's error before the abort was retried. */
-const precedesResume = ({ site }: AbortableTest, { beforeResume }: AbortHandling): boolean =>
-  beforeResume.has(userSite(site).caller?.at);
+const precedesAbortRetry = ({ site }: AbortableTest, { beforeRetry }: AbortHandling): boolean =>
+  beforeRetry.has(userSite(site).caller?.at);
 
 /**
- * A shared classifier is fine if there is no second abort, or if errors that really occur reach the second
- * abort, which then resumes the first.
+ * Whether a test is a harmless part of a general classifier. It is if no second abort follows, or if errors
+ * that really occur lead to the second abort, which then resumes the first.
  */
 function isInHarmlessClassifier(
   interpreter: Interpreter,
@@ -72,7 +72,7 @@ function isInHarmlessClassifier(
 
   const isShared = otherOriginsOf(test).length > 0;
   const isInHelper = call !== test.site;
-  if (precedesResume(test, handling)) return isShared || isInHelper;
+  if (precedesAbortRetry(test, handling)) return isShared || isInHelper;
   return isShared && !hasSecondAbort(interpreter, origin, test.site);
 }
 
@@ -83,6 +83,7 @@ export function judgeAbortableTest(
 ): void {
   const { site, question, record, origins } = test;
   const origin = origins.get('abort');
+  // In this calling context, only the errors of an abort may reach the test.
   if (!origin?.call || origins.size > 1) return;
 
   const others = otherOriginsOf(test);
@@ -92,19 +93,19 @@ export function judgeAbortableTest(
   if (isInSharedHandler && handling.rethrowing.get(site.at)?.has(origin.handler?.at)) return;
 
   if (isInHarmlessClassifier(context.interpreter, test, origin, handling)) {
-    // Another run shows whether an abortable error would reach the second abort too.
-    if (precedesResume(test, handling) || isInSharedHandler) record.mayRepeatAbort = true;
-    // A general classifier has no dead test just because only an abort uses it so far.
+    // The extra run in abortable-run.ts shows whether an abortable error would reach the second abort too.
+    if (precedesAbortRetry(test, handling) || isInSharedHandler) record.mayRepeatAbort = true;
+    // Keep dead-tests.ts from reporting the test just because only an abort uses the classifier so far.
     if (!isShared) record.canBeTrue = true;
     return;
   }
 
-  const use = useOfCurriedHandler(context.interpreter, origin);
+  const handlerUse = useOfCurriedHandler(context.interpreter, origin);
   const withoutChoices = { ...origin, choices: [] };
   reportError(context, withoutChoices, {
     kind: 'abortable-test',
-    detail: isShared || use ? 'shared' : 'own',
-    site: use ?? callFrom(origin.handler, site),
+    detail: isShared || handlerUse ? 'shared' : 'own',
+    site: handlerUse ?? callFrom(origin.handler, site),
     offender: site,
     isGuessed: seemsToAskForAbortable(question),
     // `error.abortable === true` is a check for `abortable`.

@@ -19,6 +19,7 @@ export const bypassedRecovery: Check = (context) => ({
     const suspects = suspectsOf(context);
     for (const suspect of suspects.all.filter((kept) => !isClosed(kept))) {
       const { origin, recovered } = suspect;
+      // The `return` without `await` through which this operation's error skips a `catch` that recovers.
       const bypass = suspects.bypasses.byOperation.get(origin.site);
       if (!bypass || !suspects.confirm(suspect, recovered)) continue;
       reportError(context, origin, {

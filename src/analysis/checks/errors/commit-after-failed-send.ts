@@ -5,8 +5,8 @@
  * queue has refused counts only if its record is not sent again.
  *
  * It also has one report of require-application-recoverable-path: a handler aborts after an
- * application-recoverable error, only logs it, and falls through to the commit. That commit is refused and
- * its path ends, so swallowed.ts, which judges where a path returns, never sees the error.
+ * application-recoverable error, only logs it, and falls through to the commit. swallowed.ts misses that,
+ * because it looks at the paths that return, and this one ends at the refused commit.
  *
  * Reported:
  *   await tx.send(record).catch(console.error);
@@ -32,7 +32,10 @@ const sentVariants = (table: VariantTable): bigint => without(table.raised, tabl
  * Whether an undecided test may let through only errors after which a commit is correct: a full local
  * queue, or an error that the application threw itself.
  */
-function mayBeRight({ interpreter }: CheckContext, { doubt, call, handler }: ErrorOrigin): boolean {
+function mayGetOnlyHarmlessErrors(
+  { interpreter }: CheckContext,
+  { doubt, call, handler }: ErrorOrigin,
+): boolean {
   if (doubt === undefined) return false;
   const mayBeFullQueue = call !== undefined && call.table.beforeSend !== 0n;
   return mayBeFullQueue || (handler !== undefined && interpreter.applicationErrorHandlers.has(handler));
@@ -47,7 +50,7 @@ export const commitAfterFailedSend: Check = (context) => {
   function reportFullQueue({ site, session }: OperationEvent, error: ErrorRecord, table: VariantTable): void {
     if (session.isEscaped) return;
     for (const origin of certainOrigins(error, table.beforeSend)) {
-      // The same path is a suspect already, because of its other errors.
+      // Errors other than a full queue take this path too, and `judgeCommit` has made it a suspect for those.
       if (overlap(origin.pathMask ?? 0n, sentVariants(table))) continue;
       reportError(context, origin, {
         kind: 'commit-after-failed-send',
@@ -106,7 +109,7 @@ export const commitAfterFailedSend: Check = (context) => {
     },
     finish() {
       for (const { origin, commit } of suspects) {
-        if (mayBeRight(context, origin)) continue;
+        if (mayGetOnlyHarmlessErrors(context, origin)) continue;
         const detailOfSend = resends.has(origin.site) ? 'maybe-resent' : 'send';
         reportError(context, origin, {
           kind: 'commit-after-failed-send',

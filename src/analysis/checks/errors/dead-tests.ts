@@ -38,7 +38,8 @@ function isDead(record: TestRecord, seesAll: boolean): boolean {
   if (canBeTrue) return false;
   // Applications and wrappers port the names of KIP-1050 to every client.
   if (typeof expected === 'string' && isCanonicalName(expected)) return false;
-  // A test that is not about Kafka counts only if it asks which error this is, and gets no other errors.
+  // A test that does not look like Kafka's, such as `error.code === 'E42'`, is reported only if it compares a
+  // field that names the error, and only the client's errors reach it.
   const isIdentityComparison = property !== 'instanceof' && expected !== undefined && NAMING.has(property);
   if (!isAboutKafka(record) && (seesOtherErrors || !isIdentityComparison)) return false;
   if (seesAll) return true;
@@ -73,14 +74,19 @@ function mayGetNestedErrors({ project: { linted } }: Interpreter, { site }: Test
 }
 
 /** Whether the analysis has followed every error of the client that can reach a test. */
-function seesAllErrors(interpreter: Interpreter, record: TestRecord, withEscapes: EscapingEntries): boolean {
+function seesAllErrors(
+  interpreter: Interpreter,
+  record: TestRecord,
+  escapingEntries: EscapingEntries,
+): boolean {
+  // The runner's own error is fully known, but its `cause` can be any error.
   if (record.ofRunner) return record.ofRunner === 'error';
   // Errors of other operations may reach the test unseen if it is in another file, or if unknown code gets
   // the transaction.
   return (
     record.site.at.file === interpreter.project.linted.file &&
     !mayGetNestedErrors(interpreter, record) &&
-    ![...record.entries].some((entry) => withEscapes.has(entry))
+    ![...record.entries].some((entry) => escapingEntries.has(entry))
   );
 }
 
@@ -109,13 +115,13 @@ function mayAskForOtherError(
 export function reportDeadTests(
   context: CheckContext,
   records: Iterable<TestRecord>,
-  withEscapes: EscapingEntries,
+  escapingEntries: EscapingEntries,
 ): void {
   const { interpreter, report } = context;
   for (const record of records) {
     // The analysis may have missed the error that makes the test true.
     if (!hasFollowedErrorsTo(interpreter, record.site.at)) continue;
-    const seesAll = seesAllErrors(interpreter, record, withEscapes);
+    const seesAll = seesAllErrors(interpreter, record, escapingEntries);
     record.seesOtherErrors ||=
       mayGetOtherErrors(interpreter, record) || getsApplicationErrors(interpreter, record);
 

@@ -20,7 +20,7 @@ import { certainOrigins, reportError, type Check } from '../check.js';
 import { isKeptInCall } from '../queries/fates/fate.js';
 import { Pools } from '../queries/pools.js';
 import type { Value } from '../../domain/values.js';
-import { callFrom, endingHandlerOf } from '../queries/places.js';
+import { callFrom, swallowingHandlerOf } from '../queries/places.js';
 import type { DetailOf } from '../finding-kind.js';
 
 /**
@@ -41,7 +41,7 @@ export const defunctReuse: Check = (context) => {
    * @param variantsIn - Selects the errors after which this use of the producer is wrong.
    * @param pool - The collection to which the producer is added. It may turn out not to be a pool.
    */
-  const report = (
+  const reportUse = (
     error: ErrorRecord,
     site: Site,
     detail: DetailOf<'defunct-reuse'>,
@@ -53,20 +53,19 @@ export const defunctReuse: Check = (context) => {
     // Only the first use after a handler counts, and only if nothing has closed or replaced the producer.
     if (has(error, Status.ClosedOrReplaced | Status.Reused) || !has(error, Status.Caught)) return;
 
+    const isNotPool = (): boolean => pool !== undefined && !pools.has(pool);
     for (const origin of certainOrigins(error, variantsIn(error.table))) {
       reportError(context, origin, {
         kind: 'defunct-reuse',
         detail: detail === 'reused' && has(error, Status.Reconnected) ? 'reconnected' : detail,
         site: detail === 'pooled' ? callFrom(origin.handler, site) : reportedSiteOf(error, origin, site),
         offender: site,
-        // A handler that reuses the producer itself has the report, and may still rethrow.
-        endedBy:
-          origin.handler && isWithin(site, origin.handler) ? undefined : endingHandlerOf(error, origin),
+        // If the reuse is in the handler itself, that handler may still rethrow afterwards.
+        swallowedBy:
+          origin.handler && isWithin(site, origin.handler) ? undefined : swallowingHandlerOf(error, origin),
         onlyLogsAndResponds: context.fates.onlyLogsAndResponds(origin),
         related: origin.site,
-        unless: () =>
-          (pool !== undefined && !pools.has(pool)) ||
-          context.fates.silenceReasonOf(error, origin, isKeptInCall),
+        unless: () => isNotPool() || context.fates.silenceReasonOf(error, origin, isKeptInCall),
       });
     }
   };
@@ -78,21 +77,22 @@ export const defunctReuse: Check = (context) => {
         if (!isOnProducer(error, producer)) continue;
         const relation = relationOf(error, event);
         if (relation === 'other-work') {
-          report(error, session.begin ?? site, 'reused');
+          reportUse(error, session.begin ?? site, 'reused');
         } else if (relation === 'same-work') {
-          report(error, session.begin ?? site, 'reused', sequenceBreakingVariants);
+          // Other retries of the same records are left to futile-retry.ts.
+          reportUse(error, session.begin ?? site, 'reused', sequenceBreakingVariants);
         } else if (
           relation === 'continuation' &&
           operation === 'send' &&
           isInHandlerOfOtherCall(site, error)
         ) {
-          report(error, site, 'reused', defunctVariants);
+          reportUse(error, site, 'reused', defunctVariants);
         }
       }
     },
     retained(state, value, target, site) {
       for (const error of pools.add(state, value, target, site)) {
-        report(error, site, 'pooled', unusableVariants, target);
+        reportUse(error, site, 'pooled', unusableVariants, target);
       }
     },
   };

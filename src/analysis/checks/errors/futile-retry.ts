@@ -64,6 +64,7 @@ function reportRetry(context: CheckContext, event: OperationEvent, error: ErrorR
       site: repetitionOf(context.interpreter, error, origin, site),
       offender: site,
       related: site,
+      // An endless retry is wrong even if other code may replace the producer.
       unless: () => !isEndless && context.fates.silenceReasonOf(error, origin, isKeptInCall),
     });
   }

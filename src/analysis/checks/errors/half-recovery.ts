@@ -39,9 +39,11 @@ export const halfRecovery: Check = (context) => {
 
   function noteIfBroken(event: OperationEvent, error: ErrorRecord): void {
     const { operation, state, site, producer, runner } = event;
+    // A runner replaces its producer by itself.
     if (operation !== 'begin' || runner || !error.table || !has(error, Status.ClosedOrReplaced)) return;
 
     const defect = defectAt(event, error);
+    // Only a producer whose creation was seen is judged, and only on a path where nothing else has failed.
     if (!defect || state.errors.length > 1 || !creationSiteOf(producer)) return;
 
     const origins = certainOrigins(error, lastingVariants(error.table));

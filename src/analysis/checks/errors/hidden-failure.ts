@@ -1,10 +1,10 @@
 /*
  * Rule: require-transaction-end
  *
- * Reports a handler that drops the error of a send or a commit and ends nothing, so that its function returns
- * as it does after a commit. Whoever holds the producer could end the transaction, but is not told to. Any
- * result or flag that differs from a success counts as telling. swallowed.ts has the application-recoverable
- * errors.
+ * Reports a handler that drops the error of a send or a commit, and leaves the transaction unfinished. Its
+ * function then returns as if it had committed, so the caller cannot know that it has to end the transaction.
+ * Nothing is reported if the failure returns another value than a success does, or sets a flag.
+ * This check covers the errors that leave the producer usable, and swallowed.ts covers the others.
  *
  * Reported, with Confluent's client:
  *   await producer.transaction();
@@ -18,7 +18,7 @@
  *   );
  */
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
-import { has, Status, STORED, type ErrorRecord } from '../../domain/errors.js';
+import { has, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import type { Session } from '../../domain/sessions.js';
 import { entrySiteOf } from '../../domain/sites.js';
 import { overlap, without } from '../../domain/variants.js';
@@ -27,7 +27,7 @@ import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { inDoubtVariants, variantsOfMistake } from '../../kafka/effects.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
-import { silenceReasonAt } from '../silence-reason.js';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import { outliving, surfacedAtExit } from '../queries/exits.js';
 import { isUnrecovered } from '../queries/fates/fate.js';
 import { unendedSession } from '../queries/unended-transactions.js';
@@ -46,17 +46,23 @@ const endsEarlierTransaction = ({ begin, end }: Session): boolean => end !== und
 
 export const hiddenFailure: Check = (context) => {
   const { interpreter, fates } = context;
-  /** What the entry points return after a commit. */
+  /** What the entry points return after a commit, as keys from `resultKeyOf`. */
   const successes = new Set<string>();
   /** Whether some call ends the transaction that an earlier call has left, before it begins its own. */
   let cleansUpLater = false;
+
+  /** Why the code may be right: it may recover, signal the failure, or pass the error on in another path. */
+  const silenceReasonOf = (error: ErrorRecord, origin: ErrorOrigin): SilenceReason | undefined =>
+    fates.silenceReasonOf(error, origin, isUnrecovered) ??
+    fates.failureSignalOf(origin, error) ??
+    (fates.isHandledOnSomePath(origin) ? silenceReasonAt(origin.handler, 'other-path') : undefined);
 
   const judge = (exit: Exit, error: ErrorRecord): void => {
     const { table } = error;
     const session = unendedSession(exit.state, error);
     if (!table || table.operation === 'abort' || !session?.begin || session.doubt) return;
     if (!isDropped(interpreter, exit, error)) return;
-    // A transaction that is left in a field shows that it has not ended, as a flag would.
+    // The transaction is returned or stored in a field, where other code can see that it has not ended.
     if (outliving(interpreter, exit).has(session.handle)) return;
     // The unknown code in `withProducer((producer) => …)` may close the producer afterwards.
     if (exit.entry.kind === 'callback' && isArgument(error.producer, exit.site)) return;
@@ -67,16 +73,13 @@ export const hiddenFailure: Check = (context) => {
     for (const origin of certainOrigins(error, survivable)) {
       const isInDoubt = table.operation === 'commit' && overlap(origin.mask, inDoubtVariants(table));
       const isLikeSuccess = (): boolean => successes.has(result) && fates.returnsLikeSuccess(error, origin);
+      const isHarmless = (): boolean => cleansUpLater || !isLikeSuccess();
       reportError(context, origin, {
         kind: 'left-open',
         detail: isInDoubt ? 'hidden-doubt' : 'hidden-failure',
         site: origin.handler ?? origin.site,
         offender: session.begin,
-        unless: () =>
-          fates.silenceReasonOf(error, origin, isUnrecovered) ??
-          fates.failureSignalOf(origin, error) ??
-          silenceReasonAt(fates.isHandledOnSomePath(origin) && origin.handler, 'other-path') ??
-          (cleansUpLater || !isLikeSuccess()),
+        unless: () => silenceReasonOf(error, origin) ?? isHarmless(),
       });
     }
   };

@@ -19,7 +19,7 @@ import { lastingVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { certainOrigins, creationSiteOf, reportError, type Check } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
-import { endingHandlerOf, producerKeyOf } from '../queries/places.js';
+import { swallowingHandlerOf, producerKeyOf } from '../queries/places.js';
 
 /** An error after which the next call begins a transaction on the same producer. */
 interface Suspect {
@@ -35,29 +35,30 @@ export const keptProducer: Check = (context) => {
    * The producers that a runner's factory returns without creating them, as in `() => sharedProducer`, each
    * with the place where that runner is created.
    */
-  const runners = new Map<Value, Site>();
+  const reusedByFactory = new Map<Value, Site>();
   /**
    * For each failed operation, whether every path on which nothing else fails replaces the producer or exits.
    */
-  const isGivenUp = new Map<Site, boolean>();
+  const isRecovered = new Map<Site, boolean>();
   /** The errors of the paths on which an entry point throws. */
   const thrown = new Set<ErrorRecord>();
 
-  function noteFateOfSoleError(exit: Exit): void {
+  function noteWhetherSoleErrorRecovers(exit: Exit): void {
     const [error, otherError] = exit.state.errors;
+    // A `side` exit only ends a listener that the analysis has run ahead of time.
     if (!error?.table || otherError || exit.kind === 'side') return;
 
     for (const { site } of certainOrigins(error, lastingVariants(error.table))) {
       // Another path has kept the producer already.
-      if (isGivenUp.get(site) === false) continue;
+      if (isRecovered.get(site) === false) continue;
       const fate = context.fates.fateAtExit(exit, error);
-      isGivenUp.set(site, fate === 'exits' || fate === 'replaced');
+      isRecovered.set(site, fate === 'exits' || fate === 'replaced');
     }
   }
 
   function causeOf({ error, origin }: Suspect): { detail: DetailOf<'defunct-reuse'>; related: Site } {
     // The handler does recover, unless its abort fails first.
-    if (error.abort && isGivenUp.get(origin.site)) return { detail: 'failed-abort', related: error.abort };
+    if (error.abort && isRecovered.get(origin.site)) return { detail: 'failed-abort', related: error.abort };
     const isReconnected = has(error, Status.ClosedOrReplaced | Status.Reconnected);
     return { detail: isReconnected ? 'reconnected' : 'next-call', related: origin.site };
   }
@@ -65,17 +66,18 @@ export const keptProducer: Check = (context) => {
   return {
     exit(exit) {
       if (exit.kind === 'throw') for (const error of exit.state.errors) thrown.add(error);
-      noteFateOfSoleError(exit);
+      noteWhetherSoleErrorRecovers(exit);
     },
     operation({ runner, producer, site }) {
       const creation = creationSiteOf(producer);
+      // Look for a runner whose producer was created outside of it, and so not by a call of its factory.
       if (!runner?.site || !creation || creation.chain.some(isInRunner)) return;
 
       const isInLintedFile = runner.site.at.file === interpreter.project.linted.file;
-      runners.set(producer, isInLintedFile ? runner.site : site.beside(runner.site.at));
+      reusedByFactory.set(producer, isInLintedFile ? runner.site : site.beside(runner.site.at));
     },
     raised(_state, { producer, origins: [origin] }) {
-      const site = runners.get(producer);
+      const site = reusedByFactory.get(producer);
       if (site && origin) {
         reportError(context, origin, {
           kind: 'defunct-reuse',
@@ -108,8 +110,9 @@ export const keptProducer: Check = (context) => {
           kind: 'defunct-reuse',
           ...causeOf(suspect),
           site: begin,
-          // If the abort has failed too, its error may have left the handler instead.
-          endedBy: thrown.has(error) ? undefined : endingHandlerOf(error, origin),
+          // No handler has swallowed the error if the entry point throws, even if it throws the abort's
+          // error.
+          swallowedBy: thrown.has(error) ? undefined : swallowingHandlerOf(error, origin),
           onlyLogsAndResponds: context.fates.onlyLogsAndResponds(origin),
           producer: producerKeyOf(error.producer),
           unless: () => context.fates.silenceReasonOf(error, origin),

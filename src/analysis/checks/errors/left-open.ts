@@ -87,7 +87,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     return reasons?.every(Boolean) ? reasons[0] : undefined;
   }
 
-  /** Undefined if the transaction has not begun on this path. */
+  /** The report of a session's open transaction. Undefined if it has not begun on this path. */
   function reportOf(
     { client, begin }: Session,
     detail: DetailOf<'left-open'>,
@@ -126,6 +126,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     const elsewhere = operationsWithoutBegin.get(producer);
     if (elsewhere?.has('close') && !withHandle.has(found.call)) return true;
     if (elsewhere?.has('abort')) return true;
+    // After a failure, a caller may use the abort that other paths reach. Otherwise it needs a commit.
     return hasFailed ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
   }
 
@@ -137,11 +138,13 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
       if (operation !== 'begin') return;
 
       if (method.returns === 'this' && !invocation.code?.isDiscarded) withHandle.add(site);
+      // A call that has not been awaited yet may still end the open transaction.
       if (!isOpen(state, session) || state.pending.length > 0) return;
       const found = reportOf(session, 'again', site, state.errors[0]);
       if (found) reports.push(found);
     },
     ended(state, _site, reason) {
+      // The handler reads a variable of its `try` block, so it throws a ReferenceError and ends nothing.
       if (reason !== 'out-of-scope') return;
       for (const session of state.sessions) {
         const found = session.phase === 'open' && reportOf(session, 'stranded');

@@ -50,12 +50,12 @@ export const redelivery: Check = (context) => {
   /** The begins of the transactions that send offsets. */
   const withOffsets = new Set<Site | undefined>();
   /** The transactions that unknown code gets in order to send, as in `await this.handle(message, tx)`. */
-  const passedOn = new Set<Site | undefined>();
+  const givenToUnknownCode = new Set<Site | undefined>();
 
   return {
     operation({ operation, session }) {
       if (operation === 'sendOffsets') withOffsets.add(session.begin);
-      if (operation === 'commit' && session.isEscaped) passedOn.add(session.begin);
+      if (operation === 'commit' && session.isEscaped) givenToUnknownCode.add(session.begin);
     },
     exit(exit) {
       const { state, kind, entry, site } = exit;
@@ -77,7 +77,7 @@ export const redelivery: Check = (context) => {
       const precaution = silenceReasonAt(useOfClientMember(interpreter, PRECAUTIONS, functions), 'rewind');
 
       for (const { origin, entry } of suspects) {
-        const hasRecords = origin.payloads.length > 0 || passedOn.has(origin.begin);
+        const hasRecords = origin.payloads.length > 0 || givenToUnknownCode.has(origin.begin);
         if (!withOffsets.has(origin.begin) || !hasRecords) continue;
         reportError(context, origin, {
           kind: 'replay',

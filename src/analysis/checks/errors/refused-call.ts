@@ -58,10 +58,11 @@ const refusingOrigins = ({ event, error, table }: LaterCall, state: TransactionS
     : certainOrigins(error, variantsLeaving(table, state));
 
 /**
- * Whether an error origin has only passed the usual test for a timeout. Platformatic's test for network
- * errors also matches a refused login, and librdkafka has an abortable error with the code `ERR__TIMED_OUT`.
+ * Whether a path seems meant for timeouts, although errors that need an abort take it too. The usual tests
+ * let those through: Platformatic's test for network errors also matches a refused login, and librdkafka has
+ * an abortable error with the code `ERR__TIMED_OUT`.
  */
-const looksRetriable = ({ mask, pathMask = mask }: ErrorOrigin, table: VariantTable): boolean =>
+const isMeantForTimeouts = ({ mask, pathMask = mask }: ErrorOrigin, table: VariantTable): boolean =>
   overlap(pathMask, retriableVariants(table)) &&
   !overlap(mask, without(maskOf(table, 'producer-abortable'), timeoutVariants(table)));
 
@@ -79,7 +80,7 @@ function reportMissingAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
   const { operation, site } = event;
   for (const origin of refusingOrigins(call, 'must-abort')) {
-    if (looksRetriable(origin, table)) continue;
+    if (isMeantForTimeouts(origin, table)) continue;
 
     const parts = { offender: site, related: site, unless: () => silenceReasonOf(context, error, origin) };
     if (operation === table.operation && !isNextCall) {
@@ -105,7 +106,7 @@ function isRefusedSend({ event, table, isNextCall }: LaterCall): boolean {
   if (event.operation !== 'send' || table.operation !== 'commit') return false;
   // Platformatic's transaction object still accepts sends.
   if (profileOf(table.client).behaviour.operationsOn !== 'producer') return false;
-  // With `if (--pending === 0) commit()`, a path on which a send follows the commit may be infeasible.
+  // With `if (--pending === 0) commit()`, the analysis sees a send after the commit that may never happen.
   return isNextCall || !isEndUncertain(event.state);
 }
 

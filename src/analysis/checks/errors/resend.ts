@@ -3,7 +3,7 @@
  *
  * Reports records that are sent again in the same transaction, after a retriable, abortable or configuration
  * error of a send, flush, sendOffsets or commit, or after a timer has won a race against a send. A send that
- * only a failed send leads to counts too, unless its records are known to be others.
+ * runs only after a failed send, as in its `catch`, counts too, unless its records are known to differ.
  *
  * Reported:
  *   await tx.send(record).catch(() => tx.send(record));
@@ -57,7 +57,11 @@ function resentOrigins(error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
 }
 
 /** The error origins of a failed send whose records are sent again. */
-const failedSends = (event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] =>
+const repeatedSendOrigins = (
+  event: OperationEvent,
+  error: ErrorRecord,
+  table: VariantTable,
+): ErrorOrigin[] =>
   relationOf(error, event) === 'retry'
     ? resentOrigins(error, table).filter((origin) => compareInTransaction(event, error, origin) === 'same')
     : [];
@@ -75,14 +79,14 @@ function restartBefore(
   return fates.holderCallAfter(error, origin, mayBeTimeout ? looksLikeRestart : undefined);
 }
 
-/** Whether a send of unknown records may be a retry: after a failed send, or after a failed sendOffsets. */
-function coversFurtherSends(event: OperationEvent, error: ErrorRecord): boolean {
-  const later = laterCallOf(error);
-  if (!later) return error.table?.operation === 'send';
-  return later === 'offsets' && !mayResume(event, error);
+/** Whether a send of unknown records may retry this error's call: a send, or a sendOffsets. */
+function mayBeRetriedBySend(event: OperationEvent, error: ErrorRecord): boolean {
+  const failedCall = failedCallAfterSends(error);
+  if (!failedCall) return error.table?.operation === 'send';
+  return failedCall === 'offsets' && !mayResume(event, error);
 }
 
-/** Reports a send that only a failed call leads to, although its records are not known to be the same. */
+/** Reports a send that runs only after a failure, although its records are not known to be the same. */
 function reportFurtherSend(
   context: CheckContext,
   sends: FurtherSends,
@@ -91,7 +95,7 @@ function reportFurtherSend(
 ): void {
   const { interpreter } = context;
   const { site } = event;
-  if (!error.table || !coversFurtherSends(event, error)) return;
+  if (!error.table || !mayBeRetriedBySend(event, error)) return;
   if (relationOf(error, event) !== 'continuation') return;
 
   // An undecided test may select only the application's own errors, after which the transaction can go on.
@@ -133,6 +137,7 @@ function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
  */
 function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
   if (!payload || hasFlag(payload, Flag.Counter) || has(error, MAY_RESUME)) return true;
+  // The path has taken the next input, and the payload is fixed, so it cannot tell two inputs apart.
   return hasAdvanced(error) && payload.freshTerms.length === 0;
 }
 
@@ -140,15 +145,15 @@ function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
  * The error origins of a failed flush, sendOffsets or commit after which records that the transaction already
  * has are sent again.
  */
-function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
+function originsAfterSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
   if (!continuesAfter(error, event) || mayResume(event, error)) return [];
   return certainOrAssumedOrigins(error, resentVariants(table), DoubtReason.ErrorTest).filter(
     (origin) => compareInTransaction(event, error, origin) === 'same',
   );
 }
 
-/** The call that has failed, if it is one that follows the sends. */
-function laterCallOf(error: ErrorRecord): 'flush' | 'offsets' | 'commit' | undefined {
+/** Which call has failed, if it is a flush, sendOffsets or commit. Undefined for a send or any other call. */
+function failedCallAfterSends(error: ErrorRecord): 'flush' | 'offsets' | 'commit' | undefined {
   if (has(error, Status.Queued)) return 'flush';
   const failed = RESEND.operations.find((listed) => listed === error.table?.operation);
   if (!failed || failed === 'send') return undefined;
@@ -178,22 +183,26 @@ function reportRepeatedRaceLoser({ interpreter, report }: CheckContext, event: O
 
 export const resend: Check = (context) => {
   /** The sends that repeat a fixed record even if nothing fails, as a loop that produces ten pings does. */
-  const repeating = new Set<Site>();
+  const repeatedWithoutFailure = new Set<Site>();
   const sends = new FurtherSends();
 
   /** Reports a send whose records are known to be in the transaction of a failed call already. */
   function reportSameRecords(event: OperationEvent, error: ErrorRecord, table: VariantTable): void {
     const { site } = event;
-    const later = laterCallOf(error);
-    const origins = later ? failedLaterCalls(event, error, table) : failedSends(event, error, table);
+    const failedCall = failedCallAfterSends(error);
+    const origins = failedCall
+      ? originsAfterSends(event, error, table)
+      : repeatedSendOrigins(event, error, table);
     for (const origin of origins) {
       reportError(context, origin, {
         kind: 'resend',
-        detail: later ?? detailOfRepeatedSend(origin, site),
+        detail: failedCall ?? detailOfRepeatedSend(origin, site),
         site: repetitionOf(context.interpreter, error, origin, site),
         offender: site,
-        related: later ? site : origin.site,
-        unless: () => (later === 'flush' && repeating.has(site)) || restartBefore(context, error, origin),
+        related: failedCall ? site : origin.site,
+        unless: () =>
+          (failedCall === 'flush' && repeatedWithoutFailure.has(site)) ||
+          restartBefore(context, error, origin),
       });
     }
   }
@@ -205,7 +214,7 @@ export const resend: Check = (context) => {
     branched(state, test, { loopExit }) {
       const testsProgress = test.kind !== 'constant' && hasFlag(test, PROGRESS | Flag.Shared);
       if (loopExit || !testsProgress) return;
-      const retried = errorsWhere(state, (error) => !!error.loop && !!laterCallOf(error));
+      const retried = errorsWhere(state, (error) => !!error.loop && !!failedCallAfterSends(error));
       mark(state, retried, MAY_RESUME);
     },
     operation(event) {
@@ -213,7 +222,7 @@ export const resend: Check = (context) => {
       if (operation !== 'send') return;
       sends.noteSend(event);
       const repeatsFixedRecord = payload?.freshTerms.length === 0 && event.session.payloads.includes(payload);
-      if (state.isOnSuccessPath && repeatsFixedRecord) repeating.add(site);
+      if (state.isOnSuccessPath && repeatsFixedRecord) repeatedWithoutFailure.add(site);
 
       reportRepeatedRaceLoser(context, event);
       for (const error of state.errors) {

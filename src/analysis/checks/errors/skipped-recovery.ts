@@ -32,7 +32,7 @@ import type { Recovery } from '../queries/fates/recoveries.js';
 import { oncePer } from '../../../support/memoize.js';
 import { recoveriesOf, suspectsOf, type Suspect } from '../queries/recovery-suspects.js';
 
-/** A suspect, and a recovery that only the listed errors of its operation reach. */
+/** A path on which an unknown error keeps its producer, and a recovery that only the listed errors reach. */
 interface Skip extends Suspect {
   readonly recovery: Recovery;
 }
@@ -42,8 +42,8 @@ function skippedBy(suspect: Suspect): Recovery[] {
   const { error, origin, table, recovered, keptVariants } = suspect;
   if (!recovered) return [];
 
-  // If the unknown error also reaches a recovery on some paths, this path counts only if it compares a
-  // counter, as in `if (++failures > 3)`, which shows that it is feasible.
+  // The unknown error may recover on other paths, and this path may then be infeasible. It is reported only
+  // if it compares a counter, as in `if (++failures > 3)`, because both sides of such a test really occur.
   const reachedBySuspect = recoveriesOf(suspect);
   const maySuspectRecover = reachedBySuspect.some(
     ({ site, handler }) => origin.doubt !== undefined || isWithin(site, handler),
@@ -57,7 +57,7 @@ function skippedBy(suspect: Suspect): Recovery[] {
   const alwaysRecovered = without(listed, keptVariants);
 
   return [...recovered.bySite.values()].filter((recovery) => {
-    // If the unknown error recovers on some paths, only an error that recovers on all is treated better.
+    // If the unknown error recovers on some paths, a listed error must recover on all to be treated better.
     const favoursListed = overlap(recovery.mask, alwaysRecovered);
     if (reachedBySuspect.includes(recovery)) return favoursListed && recovery.handler === origin.handler;
     return maySuspectRecover ? favoursListed : overlap(recovery.mask, listed);
@@ -92,7 +92,7 @@ function reportedSiteOf(interpreter: Interpreter, handler: Site, call: Site): Si
 function reportSkip(context: CheckContext, skip: Skip): void {
   const { error, origin, table, recovery } = skip;
   const choices = decidingChoices(origin, recovery).map(suspectsOf(context).storedTests.atOrigin);
-  // A `catch` may decide, and leave the recovery to its `finally` or to the next iteration.
+  // Blame the handler that tests the error. It may leave the recovery to a `finally` or the next iteration.
   const deciding = choices.at(-1)?.handler;
   const isDecidedEarlier =
     deciding && (deciding.caller === recovery.handler.caller || !isWithin(recovery.site, recovery.handler));

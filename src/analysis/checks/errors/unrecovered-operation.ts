@@ -24,13 +24,14 @@ function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
   const { error, origin, table, isThrown } = suspect;
   // With librdkafka, an abort that succeeds shows that the producer still works.
   if (error.abort && profileOf(table.client).behaviour.refusesAbortWhenFatal) return false;
-  // An unknown caller may exit after a throw, unless the recovering path shows that it does not.
+  // An unknown caller may exit after a throw. Not so if the owner also throws after it has replaced the
+  // producer: the function then expects to be called again.
   const mayEndInCaller = isThrown && !owner.throws;
   const isCertain = origin.doubt === undefined && recoveriesOf(suspect).length === 0;
   return isInTransaction(error) && owner.origin.site !== origin.site && isCertain && !mayEndInCaller;
 }
 
-/** @param isInOwner - The suspect gets to the owner's handler too, and takes another branch there. */
+/** @param isInOwner - The suspect's error reaches the owner too, but takes a branch without the recovery. */
 function reportOtherOperation(
   context: CheckContext,
   suspect: Suspect,

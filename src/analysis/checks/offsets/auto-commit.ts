@@ -58,11 +58,11 @@ export const autoCommit: Check = ({ interpreter, report }) => {
 
   /** Applies the options of the method that starts a consumer, such as `run()`. */
   function noteStart({ client, name, receiver, invocation: { state, site, args } }: ClientCall): void {
-    const where = profileOf(client).consumer?.autoCommit;
-    if (where?.method !== name) return;
+    const placement = profileOf(client).consumer?.autoCommit;
+    if (placement?.method !== name) return;
 
     // kafkajs reads `autoCommit` only in `run()`, so it does not matter how the consumer was created.
-    if (!consumers.has(receiver) && where.keys.length === 0 && args[0]) {
+    if (!consumers.has(receiver) && placement.keys.length === 0 && args[0]) {
       consumers.set(receiver, { client, setting: 'absent', isNative: false, group: undefined });
       for (const handler of state.get(args[0])?.fields.values() ?? []) {
         consumersByHandler.set(handler, receiver);
@@ -71,7 +71,8 @@ export const autoCommit: Check = ({ interpreter, report }) => {
     const consumer = consumers.get(receiver);
     if (!consumer) return;
 
-    const option = autoCommitIn(interpreter, state, args.slice(0, 1), where.optionKeys);
+    const option = autoCommitIn(interpreter, state, args.slice(0, 1), placement.optionKeys);
+    // The call's option wins. Without one, the consumer's settings apply, and an explicit `true` is blamed.
     if (option !== 'absent') applySetting(consumer, option, site);
     else if (consumer.setting === 'on') applySetting(consumer, 'on', consumer.site ?? site);
     else applySetting(consumer, consumer.setting, site);

@@ -51,7 +51,7 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
   /** Whether the analysis has dropped paths of an entry point that may send the offsets. */
   const mayHaveMissedOffsets = (entry: IrFunction | undefined): boolean => {
     const isCut = interpreter.coverage.hasGap('cut', entry);
-    // A distant caller that was cut off gets a note, and no conclusion about its whole handler.
+    // In a file that is analysed only as a distant caller, a cut-off entry point gets a note, not a report.
     if (isCut && interpreter.project.isDistantCaller) return true;
     const isPartial = isCut || interpreter.coverage.hasGap('pruned', entry);
     return isPartial && [...interpreter.entered].some((fn) => interpreter.project.sendsOffsets(fn));
@@ -73,6 +73,7 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
       const { begin, isEscaped } = event.session;
       if (operation === 'begin') return;
       if (operation === 'sendOffsets' || (operation === 'commit' && isEscaped)) {
+        // Unknown code that got the transaction may have sent them. Without a begin, record the producer.
         withOffsets.add(begin ?? producer);
       }
       if (!begin || !state.isOnSuccessPath) return;

@@ -57,8 +57,8 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
     rewinds.silenceReasonOf(origin, error) ??
     deadLetters.silenceReasonOf(origin) ??
     fates.failureSignalOf(origin) ??
-    // A restart continues from the committed offsets. A new producer does not.
-    (error && fates.silenceReasonOf(error, origin, (fate) => fate !== 'exits'));
+    // Only an exit helps: a restart continues from the committed offsets, but a new producer does not rewind.
+    (error ? fates.silenceReasonOf(error, origin, (fate) => fate !== 'exits') : undefined);
 
   return {
     operation(event) {
@@ -72,11 +72,12 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
       noteRewind(state, site);
     },
     escaped(state, values, site) {
+      // Unknown code that gets a client after an error may rewind the consumer.
       if (state.errors.length > 0 && [...values].some((value) => shapeOf(value)?.is === 'client')) {
         noteRewind(state, site);
       }
     },
-    // The consumer of a wrapper is known only by the methods that it shares with the clients.
+    // A wrapper's consumer is not recognised, so any unknown method named `seek…` counts as a rewind.
     calledUnknown(_callee, { state, site, code }) {
       if (code?.path.at(-1)?.startsWith('seek')) noteRewind(state, site, true);
     },
@@ -102,6 +103,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
 
       // When a consumer's handler resolves, the client moves on to the next record.
       if (kind !== 'return' || !behaviourOf(entry).consumes) return;
+      // If a loop has gone on after the error, `abandoned` above covers it.
       for (const error of state.errors) if (!error.loop) noteIfIgnored(state, error);
       const discarded = deadLetters.discardedOn(state);
       if (discarded && !fates.isStopping(state)) suspects.push(discarded);

@@ -30,8 +30,11 @@ const isListItem = (term: Term): boolean =>
   term.op === 'element' || term.op === 'index' || /^\d/.test(fieldNameOf(term) ?? '');
 
 /** Whether a term keeps the value of an operand, as `` `${offset}` `` and `Number(offset)` do. */
-const keepsValue = (term: Term): boolean =>
-  term.op === 'template' ? term.args.length === 1 : isConversion(term) || nameIn(term, 'data') === '';
+function keepsValue(term: Term): boolean {
+  if (term.op === 'template') return term.args.length === 1;
+  // A `data` term is named by the keys of its object, so one without a name only wraps its items.
+  return isConversion(term) || nameIn(term, 'data') === '';
+}
 
 const isEmptyText = (value: Value): boolean => value.kind === 'constant' && value.value === '';
 
@@ -43,7 +46,7 @@ const isField = (value: Value | undefined, name: string): boolean =>
  * Recognises consumed records and their offsets: by their types, by the field names of the clients' payloads
  * (`message`, `messages`), or because the code reads their `key` or `value`.
  */
-class Consumed {
+class ConsumedRecords {
   /** Without `values`, a read of `key` or `value` does not identify a record. */
   constructor(private readonly values?: Values) {}
 
@@ -51,8 +54,10 @@ class Consumed {
     if (value?.kind !== 'term') return false;
     if (value.shape?.is === 'list' && value.shape.item()?.is === 'record') return true;
     if (isField(value, 'messages')) return true;
+    // A part of a list of records, or the same list with a declared type.
     if ((value.op === 'part' || value.op === 'typed') && this.isList(value.args[0])) return true;
 
+    // The code loops over the list, and reads the `key` or `value` of its elements.
     const item = this.values?.term('element', [value], { isFresh: true });
     return item !== undefined && this.#hasContent(item);
   }
@@ -99,7 +104,8 @@ class Consumed {
   isAppended(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
     if (value.op === '+') {
-      return new Consumed().isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
+      // Without `values`, an object does not count as a record just because it has a `key` or a `value`.
+      return new ConsumedRecords().isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
     }
     return (isConversion(value) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg));
   }
@@ -110,11 +116,11 @@ function positionsIn(
   state: State,
   value: Value,
   depth = 5,
-): { value: Value; at?: Location | undefined; isField: boolean }[] {
+): { value: Value; at?: Location | undefined; isOffsetField: boolean }[] {
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
-  if (!object) return [{ value, isField: false }];
+  if (!object) return [{ value, isOffsetField: false }];
   const offset = object.fields.get('offset');
-  if (offset) return [{ value: offset, at: object.written?.get('offset'), isField: true }];
+  if (offset) return [{ value: offset, at: object.written?.get('offset'), isOffsetField: true }];
   return [...object.fields.values(), ...object.items].flatMap((part) => positionsIn(state, part, depth - 1));
 }
 
@@ -124,16 +130,16 @@ export const rawOffset: Check = ({ interpreter, report }) => ({
     // The method takes the record or the consumer, and works out the offset itself.
     if (method.record === 'taken' || method.takes?.[0]?.is === 'consumer') return;
 
-    const consumed = new Consumed(interpreter.values);
+    const consumed = new ConsumedRecords(interpreter.values);
     const isText = profileOf(client).behaviour.offsets === 'string';
-    const detailOf = (value: Value, isField: boolean): DetailOf<'raw-offset'> | undefined => {
-      if (!isField) return consumed.isRecord(value) || consumed.isList(value) ? 'record' : undefined;
+    const detailOf = (value: Value, isOffsetField: boolean): DetailOf<'raw-offset'> | undefined => {
+      if (!isOffsetField) return consumed.isRecord(value) || consumed.isList(value) ? 'record' : undefined;
       if (consumed.isOffset(value)) return 'offset';
       return isText && consumed.isAppended(value) ? 'appended' : undefined;
     };
 
-    for (const { value, at, isField } of positionsIn(state, args[0])) {
-      const detail = detailOf(value, isField);
+    for (const { value, at, isOffsetField } of positionsIn(state, args[0])) {
+      const detail = detailOf(value, isOffsetField);
       if (detail === undefined) continue;
       const call = about({ client, operation: 'sendOffsets', site });
       report({ ...call, kind: 'raw-offset', detail, site: site.beside(at) });

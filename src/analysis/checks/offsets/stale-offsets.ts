@@ -32,13 +32,16 @@ export const staleOffsets: Check = ({ interpreter, report }) => {
    * The sendOffsets calls that some path reaches with resolved offsets. One path is enough, since the others
    * may have had an empty batch.
    */
-  const current = new Set<Site>();
+  const withResolvedOffsets = new Set<Site>();
   /** The entry points that call `resolveOffset` on some path, even if too late. */
   const resolving = new Set<Site>();
   /** The loops that commit a transaction in each iteration. */
   const recordLoops = new Set<Site>();
 
-  /** Whether code that was not executed may resolve the offsets. */
+  /**
+   * Whether code that was not executed may resolve the offsets: the call is in another file, or a function on
+   * the way to it mentions `resolveOffset`, although no path has called that.
+   */
   function mayResolveUnseen(site: Site): boolean {
     if (resolving.has(entrySiteOf(site))) return false;
     const { file, functions } = interpreter.project.linted;
@@ -73,12 +76,12 @@ export const staleOffsets: Check = ({ interpreter, report }) => {
     operation(event) {
       const { operation, state, site, session, invocation } = event;
       if (operation !== 'sendOffsets' || !derivesFrom(interpreter, invocation, isUncommittedOffsets)) return;
-      if (state.marks & READ_RESOLVED) current.add(site);
+      if (state.marks & READ_RESOLVED) withResolvedOffsets.add(site);
       else if (state.isOnSuccessPath && session.payloads.length > 0) stale.set(site, event);
     },
     finish() {
       for (const [site, event] of stale) {
-        if (!current.has(site) && !mayResolveUnseen(site)) {
+        if (!withResolvedOffsets.has(site) && !mayResolveUnseen(site)) {
           report({
             ...about(event),
             kind: 'missing-offsets',

@@ -26,10 +26,7 @@ type WrongMode = DetailOf<'start-position'>;
 const constantNameOf = (mode: Value): string | undefined =>
   /^[A-Z]+$/.exec(fieldNameOf(mode) ?? '')?.[0].toLowerCase();
 
-/**
- * Undefined if the stream may start at the committed offsets. With 'manual', the program may have read them
- * itself.
- */
+/** The mode, if it ignores the committed offsets. With 'manual', the program may have read them itself. */
 function wrongModeOf(mode: Setting): WrongMode | undefined {
   if (mode === 'unknown') return undefined;
   const name = mode === 'absent' ? 'latest' : (constantTextOf(mode.value) ?? constantNameOf(mode.value));
@@ -47,13 +44,15 @@ export const startPosition: Check = ({ interpreter, report }) => {
     called({ client, name, receiver, invocation: { state, site, args } }) {
       if (name !== profileOf(client).consumer?.streamMethod || !args[0]) return;
       const mode = wrongModeOf(settingIn(interpreter, state, args[0], ['mode']));
+      // Keep the first wrong mode, but let a stream that may be right clear it for good.
       if (!streams.has(receiver) || !mode) streams.set(receiver, mode && { site, mode });
     },
     operation(event) {
       if (event.name === 'addConsumer') added.set(event.invocation.args[0], event);
     },
     exit({ kind, entry, state }) {
-      // What an exported function throws is left to its callers, which need not restart it.
+      // The process exits, or its top level ends. What an exported function throws is left to its callers. A
+      // `side` exit only ends a listener that the analysis has run ahead of time.
       const endsProcess = kind === 'exit' || (entry.kind === 'module' && kind !== 'side');
       if (streams.size === 0 || !endsProcess) return;
       for (const { origins, loop } of state.errors) {

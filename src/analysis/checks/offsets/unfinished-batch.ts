@@ -50,7 +50,7 @@ interface Loop {
 
 /**
  * Whether a transaction that has sent records commits the high watermark. One that sends nothing skips to the
- * end on purpose, and an offset that also derives from the batch may be a choice between the two.
+ * end on purpose. If the offset also derives from the batch, the code may choose between the two values.
  */
 const isSendingHighWatermark = ({ interpreter, operation, session, invocation }: OperationEvent): boolean =>
   operation === 'sendOffsets' &&
@@ -64,7 +64,7 @@ export const unfinishedBatch: Check = ({ interpreter, report }) => {
   const unfinishedLoop = ({ marks }: State, site: Site): Loop | undefined =>
     marks & UNFINISHED ? loops.get(entrySiteOf(site)) : undefined;
 
-  function afterLoop(loop: Loop, event: OperationEvent): void {
+  function noteOperationAfterLoop(loop: Loop, event: OperationEvent): void {
     const { operation, state, site, invocation } = event;
     if (operation === 'sendOffsets') {
       if (derivesFrom(interpreter, invocation, isEndOfBatch)) loop.offsets = event;
@@ -98,6 +98,7 @@ export const unfinishedBatch: Check = ({ interpreter, report }) => {
       if (loop && test.kind === 'term' && !isWithin(site, loop.site)) state.marks &= ~UNFINISHED;
     },
     called({ receiver, name, invocation: { state } }) {
+      // A seek may bring back the rest of the batch.
       if (name === 'seek' && kindOf(receiver) === 'consumer') state.marks &= ~UNFINISHED;
     },
     operation(event) {
@@ -108,7 +109,7 @@ export const unfinishedBatch: Check = ({ interpreter, report }) => {
       const loop = unfinishedLoop(state, site);
       if (!loop) return;
       if (operation === 'abort') state.marks &= ~UNFINISHED;
-      else if (!isWithin(site, loop.site)) afterLoop(loop, event);
+      else if (!isWithin(site, loop.site)) noteOperationAfterLoop(loop, event);
       else if (operation === 'send') loop.sends = true;
     },
     finish() {

@@ -128,5 +128,5 @@ export const producerKeyOf = (producer: Value): string =>
     : String(producer.id);
 
 /** The handler that has caught an error without rethrowing it, unless that is a library's. */
-export const endingHandlerOf = (error: ErrorRecord, { handler }: ErrorOrigin): Site | undefined =>
+export const swallowingHandlerOf = (error: ErrorRecord, { handler }: ErrorOrigin): Site | undefined =>
   has(error, Status.Caught) && handler && !isModelCode(handler.at) ? handler : undefined;

@@ -44,6 +44,8 @@ function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEven
   const creation = producer.kind === 'term' ? producer.site : undefined;
   if (creation && pending.some(({ site }) => isWithin(creation, site))) return false;
 
+  // Look for a pending call of a function, such as `transact(record)`, that contains a begin on this
+  // producer.
   return pending.some(
     ({ call, site, promise }) =>
       promise.kind === 'promise' &&
@@ -94,7 +96,7 @@ class Consumers {
    * Records that a handler uses a producer, and returns whether the handler of another running consumer uses
    * it too.
    */
-  share(handler: Value | undefined, producer: Value): boolean {
+  noteUse(handler: Value | undefined, producer: Value): boolean {
     const consumers = this.#ofHandler.get(handler);
     if (!consumers) return false;
     const users = union(this.#ofProducer.get(producer) ?? [], consumers);
@@ -105,6 +107,7 @@ class Consumers {
 
 export const concurrent: Check = ({ interpreter, report, fates }) => {
   const found = new Map<Site, CheckReport>();
+  /** For each begin, the first reason that any path has found why its transactions may not overlap. */
   const silenceReasons = new Map<Site, SilenceReason | undefined>();
   const producers = new Map<Site, Value>();
   /** The transactional id of each producer whose id is a constant. */
@@ -122,7 +125,7 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
     if (isShared) {
       // A runner serialises its transactions.
       if (runner) return undefined;
-      return overlap ?? (consumers.share(interpreter.entry?.callee, producer) ? 'consumers' : undefined);
+      return overlap ?? (consumers.noteUse(interpreter.entry?.callee, producer) ? 'consumers' : undefined);
     }
 
     // Each invocation has its own producer. They still fence each other if their id is a constant.
@@ -143,17 +146,18 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
     },
     operation(event) {
       const { operation, state, site, producer, client } = event;
+      // Only the begins of paths without an error are judged.
       if (operation !== 'begin' || state.errors.length > 0) return;
       silenceReasons.set(site, silenceReasons.get(site) ?? locks.lockBefore(state, site));
       const detail = overlapOf(event);
       if (detail === undefined) return;
 
-      const isOneOfMany =
-        (producers.get(site) ?? producer) !== producer || isPooled(interpreter, state, producer);
+      const hasSeenOtherProducer = producers.has(site) && producers.get(site) !== producer;
+      const isOneOfMany = hasSeenOtherProducer || isPooled(interpreter, state, producer);
       silenceReasons.set(
         site,
         silenceReasons.get(site) ??
-          silenceReasonAt(isOneOfMany && site, 'several-producers') ??
+          (isOneOfMany ? silenceReasonAt(site, 'several-producers') : undefined) ??
           locks.lockingHelperOf(entrySiteOf(site)),
       );
       producers.set(site, producer);

@@ -30,7 +30,7 @@ import type { DetailOf } from '../finding-kind.js';
 /** Whether the promise is that of the client's own call, and not of a function around it. */
 const isDirect = ({ site, call }: Pending): boolean => site === call.site;
 
-/** Whether the promise covers a whole transaction, from its begin on. */
+/** Whether the promise is that of a function that runs a whole transaction, not one step of an open one. */
 const isWholeTransaction = (pending: Pending): boolean =>
   !isDirect(pending) &&
   (!pending.call.begin ||
@@ -113,15 +113,15 @@ export const floating: Check = ({ interpreter, report }) => {
    * The producers with a setting that delays their sends. Their commit does not wait for pending sends,
    * although that client's commit normally does.
    */
-  const delaying = new Set<Value>();
+  const delayingProducers = new Set<Value>();
   /** The commits that are pending when a `finally` closes their producer. */
-  const overtaken = new Map<Site, { readonly pending: Pending; readonly close: Site }>();
+  const closedEarly = new Map<Site, { readonly pending: Pending; readonly close: Site }>();
 
   function noteClose({ state, site, producer }: OperationEvent): void {
     if (state.errors.length > 0) return;
     for (const pending of state.pending) {
       if (pending.call.producer === producer && isCommitBeforeFinally(interpreter, pending, site)) {
-        overtaken.set(pending.site, { pending, close: site });
+        closedEarly.set(pending.site, { pending, close: site });
       }
     }
   }
@@ -131,7 +131,7 @@ export const floating: Check = ({ interpreter, report }) => {
     if (raceLoser) reportFloating({ site: raceLoser.site, call: raceLoser }, 'race', site);
     if (state.errors.length > 0) return;
     // The commit itself waits for the pending sends.
-    if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
+    if (profileOf(client).behaviour.commitFlushes && !delayingProducers.has(producer)) return;
 
     for (const pending of state.pending) {
       if (pending.call.producer !== producer || pending.promise.kind !== 'promise') continue;
@@ -157,7 +157,7 @@ export const floating: Check = ({ interpreter, report }) => {
     created({ client, state, settings, created }) {
       const { delaysSends = [] } = profileOf(client).behaviour;
       if (delaysSends.some((key) => typeof firstSetting(interpreter, state, settings, [key]) === 'object')) {
-        delaying.add(created);
+        delayingProducers.add(created);
       }
     },
     calledUnknown(callee, { state, receiver }) {
@@ -165,7 +165,8 @@ export const floating: Check = ({ interpreter, report }) => {
       // `producer.transaction().send(record)`.
       const pending = state.pending.find(({ promise }) => promise === receiver);
       if (pending?.call.table.operation !== 'begin') return;
-      // A wrapper may return a promise with further methods, such as Bluebird's `timeout()`.
+      // A wrapper may return a promise with further methods, such as Bluebird's `timeout()`. So report only
+      // the promise of a producer that the client itself has created, or a call of a client's method.
       const isNative = isDirect(pending) && nameIn(pending.call.producer, 'resource') !== undefined;
       if (isNative || CLIENT_METHODS.includes(fieldNameOf(callee) ?? '')) {
         reportFloating(pending, 'never-awaited', pending.call.site);
@@ -186,7 +187,7 @@ export const floating: Check = ({ interpreter, report }) => {
     },
     // These are reported last, so that a commit that is also never awaited gets that message instead.
     finish() {
-      for (const { pending, close } of overtaken.values()) reportFloating(pending, 'before-close', close);
+      for (const { pending, close } of closedEarly.values()) reportFloating(pending, 'before-close', close);
     },
   };
 };

@@ -92,21 +92,26 @@ function describe(shape: ArgumentShape): string {
   return `\`${spell(shape)}\``;
 }
 
+/** The place of the first argument that a method does not accept, and the advice for it. */
 function wrongArgument({
   method: { takes = [], record },
   invocation: { state, args, rest, code, site },
 }: ClientCall): Pick<CheckReport, 'site' | 'quoted'> | undefined {
   const index = takes.findIndex((shape, position) => {
     const arg = args[position];
+    // A missing argument is wrong only if the call has none at all, and options may always be left out.
     return arg ? isMismatch(state, arg, shape) : args.length === 0 && shape.is !== 'options';
   });
   // A method that takes the record adds one itself, so `{ ...message, offset: offset + 1n }` is wrong.
   const offset = record === 'taken' && args[0] ? state.get(args[0])?.fields.get('offset') : undefined;
   const addsToOffset = offset?.kind === 'term' && offset.op === '+';
-  if (rest || (index < 0 && !addsToOffset)) return undefined;
+  const hasMismatch = index >= 0;
+  // With a spread argument, the positions are unknown.
+  if (rest || (!hasMismatch && !addsToOffset)) return undefined;
 
-  const wrong = args[index];
+  const wrong = hasMismatch ? args[index] : undefined;
   const fields = wrong && state.get(wrong)?.fields.values();
+  // A read of a property that does not exist, as the argument or one of its fields. The message names it.
   const absent = [wrong, ...(fields ?? [])].find((part) => part?.kind === 'term' && part.op === 'absent');
 
   const advice =
@@ -114,7 +119,7 @@ function wrongArgument({
       ? 'It takes the consumed record as it is, and adds one to the offset itself.'
       : `It takes ${takes.map(describe).join(', then ')}.`;
   return {
-    site: site.beside(code?.args[Math.max(index, 0)]?.at),
+    site: site.beside(code?.args[hasMismatch ? index : 0]?.at),
     quoted: { advice, ...(absent?.kind === 'term' && { absent: constantTextOf(absent.args[0]) ?? '' }) },
   };
 }
@@ -136,8 +141,8 @@ function adviceFor(client: ClientId, type: string, operation: Operation): string
 const UNKNOWN_METHOD_ADVICE =
   'The transaction has already begun. Call `send()` to add records to it, and `commit()` or `abort()` to end it.';
 
-const mentions = (value: Value, name: string): boolean =>
-  value.kind === 'term' && (fieldNameOf(value) === name || value.args.some((arg) => mentions(arg, name)));
+const readsField = (value: Value, name: string): boolean =>
+  value.kind === 'term' && (fieldNameOf(value) === name || value.args.some((arg) => readsField(arg, name)));
 
 function detailOf(event: ClientCall, usesGetter: () => boolean): DetailOf<'invalid-call'> | undefined {
   const { method, client, invocation } = event;
@@ -195,8 +200,8 @@ export const invalidCall: Check = ({ interpreter, report }) => ({
       useOfClientMember(interpreter, transactionGettersOf(typeOf(client, type))) !== undefined;
     const detail = detailOf(event, usesGetter);
     const wrong = detail === undefined ? wrongArgument(event) : undefined;
-    // Skip this inside a library model, such as that of `promisify`, which calls the method on the user's
-    // behalf.
+    // A library model, such as that of `promisify`, calls the method for the user, so `no-promise` is
+    // skipped.
     if (detail !== undefined && !(detail === 'no-promise' && isModelCode(site.at))) {
       report({ kind: 'invalid-call', detail, site, client, operation, call: site });
     } else if (wrong) {
@@ -207,7 +212,7 @@ export const invalidCall: Check = ({ interpreter, report }) => ({
     // `tx.flush?.()`, `if (tx.flush) tx.flush()`, or a method that the program adds itself.
     const isGuarded =
       code?.isOptional === true ||
-      state.facts.some(({ term }) => mentions(term, name)) ||
+      state.facts.some(({ term }) => readsField(term, name)) ||
       interpreter.project.propertyWriters(name).length > 0;
     if (isGuarded) return;
     const advice = operation ? adviceFor(client, type, operation) : UNKNOWN_METHOD_ADVICE;

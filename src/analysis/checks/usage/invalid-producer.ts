@@ -75,14 +75,14 @@ function misplacedId(
   interpreter: Interpreter,
   { client, state, settings, path, at }: Creation,
   isAbsent: boolean,
-  further: string,
+  furtherSettings: string,
 ): Problem | undefined {
   const { idKeys, refusedIdKeys = [] } = profileOf(client).transactional;
   const keysOfAllClients = isAbsent ? profiles.flatMap(({ transactional }) => transactional.idKeys) : [];
   for (const key of [...refusedIdKeys, ...keysOfAllClients]) {
     const stray = settings[0] && settingIn(interpreter, state, settings[0], [...path, ...key]);
     if (typeof stray !== 'object') continue;
-    const quoted = { setting: key.join('.'), key: idKeys[0]?.join('.') ?? '', further };
+    const quoted = { setting: key.join('.'), key: idKeys[0]?.join('.') ?? '', further: furtherSettings };
     return { detail: 'misplaced-id', at: stray.written ?? at, quoted };
   }
   return undefined;
@@ -100,7 +100,7 @@ function reviewSettings(interpreter: Interpreter, creation: Creation): SettingsR
   const ids = idKeys.map(read);
   const isAbsent = ids.every((id) => id === 'absent');
   const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
-  const forReuse = unset.map(([key, value]) => `${key}: ${value}`);
+  const neededForReuse = unset.map(([key, value]) => `${key}: ${value}`);
   const missing = required.filter(
     (setting) => setting.whenAbsent === 'fault' && read(setting.path) === 'absent',
   );
@@ -112,22 +112,26 @@ function reviewSettings(interpreter: Interpreter, creation: Creation): SettingsR
   });
 
   // These are not reported until the producer has an id, so the report about the id lists them.
-  const further = [...missing, ...wrong].map(spellSetting).concat(forReuse).join(', ');
-  const misplaced = misplacedId(interpreter, creation, isAbsent, further);
+  const furtherSettings = [...missing, ...wrong].map(spellSetting).concat(neededForReuse).join(', ');
+  const misplaced = misplacedId(interpreter, creation, isAbsent, furtherSettings);
   if (misplaced) return { hasId: true, problems: [misplaced] };
   if (isAbsent) {
     const detail = randomByDefault ? 'random-by-default' : 'no-id';
-    return { hasId: false, problems: [{ detail, at, quoted: { further } }] };
+    return { hasId: false, problems: [{ detail, at, quoted: { further: furtherSettings } }] };
   }
 
   const problems: Problem[] = [];
   for (const id of ids) {
     if (typeof id !== 'object' || !differsPerProcess(interpreter, state, id.value)) continue;
-    problems.push({ detail: 'random-id', at: id.written ?? at, quoted: { further: forReuse.join(', ') } });
+    problems.push({
+      detail: 'random-id',
+      at: id.written ?? at,
+      quoted: { further: neededForReuse.join(', ') },
+    });
   }
   // The settings for reusing an id are not needed with a random id, which has never been used before.
-  if (forReuse.length > 0 && problems.length === 0) {
-    problems.push({ detail: 'fenced-on-restart', at, quoted: { settings: forReuse.join(', ') } });
+  if (neededForReuse.length > 0 && problems.length === 0) {
+    problems.push({ detail: 'fenced-on-restart', at, quoted: { settings: neededForReuse.join(', ') } });
   }
   for (const { path: key, value, written } of wrong) {
     problems.push({
@@ -175,7 +179,7 @@ function mayGetReuseOptions(interpreter: Interpreter, { client, invocation }: Cl
 }
 
 export const invalidProducer: Check = ({ interpreter, report }) => {
-  const made = new Map<Value, CreatedProducer>();
+  const createdProducers = new Map<Value, CreatedProducer>();
   /** The first call that starts transactions on each producer. */
   const begins = new Map<Value, Site>();
   /** The values that are put in a collection or a field. */
@@ -192,9 +196,12 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
    * `isTransactional ? kafka.producer({ transactionalId }) : kafka.producer()`.
    */
   function isOfOtherMode(producer: Value, { facts }: State, site: Site): boolean {
-    const { facts: factsAtCreation = [], reviews = [] } = made.get(producer) ?? {};
+    const { facts: factsAtCreation = [], reviews = [] } = createdProducers.get(producer) ?? {};
     if (reviews[0]?.hasId) return false;
-    const factsWithId = [...made.values()].flatMap((other) => (other.reviews[0]?.hasId ? other.facts : []));
+    const factsWithId = [...createdProducers.values()].flatMap((other) =>
+      other.reviews[0]?.hasId ? other.facts : [],
+    );
+    // The test that had one result where this producer was created, and the opposite for one with an id.
     const mode = factsAtCreation.find(({ term, holds }) =>
       factsWithId.some((fact) => fact.term === term && fact.holds !== holds),
     );
@@ -206,13 +213,13 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
   }
 
   /**
-   * One class may wrap a transactional producer in one instance and a non-transactional one in another, so
-   * its begin proves nothing about either.
+   * Whether an entry point's begin also runs on a producer that is created elsewhere. One class may wrap a
+   * transactional producer in one instance and a plain one in another, so that begin proves nothing.
    */
   const isSharedBegin = (producer: Value, { at }: Site): boolean =>
     [...begins].some(
       ([other, site]) =>
-        made.get(other)?.creation.site.at !== made.get(producer)?.creation.site.at &&
+        createdProducers.get(other)?.creation.site.at !== createdProducers.get(producer)?.creation.site.at &&
         site.at === at &&
         site.chain.length === 1,
     );
@@ -221,7 +228,8 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
   function isProvided(producer: Value, creation: Site): boolean {
     if (!isInLintedFile(creation.at)) return false;
     // `producers.get(partition).transaction()` may get any producer that another function has stored.
-    const mayBeLookedUp = stored.has(producer) && [...begins.keys()].some((begun) => !made.has(begun));
+    const mayBeLookedUp =
+      stored.has(producer) && [...begins.keys()].some((begun) => !createdProducers.has(begun));
     return mayBeLookedUp || isExportedOrReturned(interpreter, producer);
   }
 
@@ -229,7 +237,7 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
   function transactionalReviewsOf(producer: Value, { creation, reviews }: CreatedProducer): SettingsReview[] {
     const begin = begins.get(producer);
     const withId = reviews.filter(({ hasId }) => hasId);
-    // An id shows that purpose even if the transactions begin in another file.
+    // A producer with an id is meant for transactions, even if they begin in another file.
     if (withId.length > 0) return begin || isProvided(producer, creation.site) ? withId : [];
     return begin && !isSharedBegin(producer, begin) ? reviews : [];
   }
@@ -247,6 +255,7 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
       );
       if (!isOnEveryPath) continue;
 
+      // Settings and a creation that are both in other files are reported at the begin.
       const isRemote = at && !isInLintedFile(at) && !isInLintedFile(site.at);
       report({
         kind: 'invalid-producer',
@@ -263,9 +272,13 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
 
   return {
     created(creation) {
-      const entry = made.get(creation.created) ?? { creation, facts: creation.state.facts, reviews: [] };
+      const entry = createdProducers.get(creation.created) ?? {
+        creation,
+        facts: creation.state.facts,
+        reviews: [],
+      };
       entry.reviews.push(reviewSettings(interpreter, creation));
-      made.set(creation.created, entry);
+      createdProducers.set(creation.created, entry);
     },
     called(call) {
       const { method, client, producer, invocation } = call;
@@ -280,7 +293,7 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
       for (const part of [value, ...(state.get(value)?.fields.values() ?? [])]) stored.add(part);
     },
     finish() {
-      for (const [producer, created] of made) reportProblems(producer, created);
+      for (const [producer, created] of createdProducers) reportProblems(producer, created);
     },
   };
 };

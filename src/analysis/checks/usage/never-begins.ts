@@ -35,7 +35,7 @@ export const neverBegins: Check = ({ interpreter, report }) => {
    * The transactional producers that have not escaped to unknown code, and that no entry point leaves in a
    * transaction.
    */
-  const idle = new Set<Value>();
+  const notBegun = new Set<Value>();
   const beginningEntries = new Set<Entry | undefined>();
   /** The entry points that send without a transaction. Their offsets are part of the same mistake. */
   const sendingEntries = new Set<Entry | undefined>();
@@ -47,10 +47,10 @@ export const neverBegins: Check = ({ interpreter, report }) => {
     return beginningEntries.size > 0 || namesBegin(linted.main);
   }
 
-  /** Whether a public field, or a variable of another file, holds a producer. */
+  /** Whether a public field of an instance, or a variable of another file, holds a producer. */
   const isHeldForOthers = (producer: Value): boolean =>
     [...interpreter.shared].some(([address, { fields, items, prototype }]) => {
-      // An instance of a class.
+      // An object with a prototype is an instance of a class. A variable keeps its value in `items`.
       if (prototype) {
         return [...fields].some(([name, value]) => value === producer && !linted.privateFields.has(name));
       }
@@ -62,7 +62,7 @@ export const neverBegins: Check = ({ interpreter, report }) => {
       const { client, site, created } = creation;
       if (profileOf(client).behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
       if (idsOf(interpreter, creation).some((id) => typeof id === 'object' && isCertainlySet(id.value))) {
-        idle.add(created);
+        notBegun.add(created);
       }
     },
     operation(event) {
@@ -74,27 +74,28 @@ export const neverBegins: Check = ({ interpreter, report }) => {
         return;
       }
       const unless = (): boolean =>
-        !idle.has(producer) ||
+        !notBegun.has(producer) ||
         sendsInTransaction.has(site) ||
         mayBeginElsewhere(entry) ||
         isExportedOrReturned(interpreter, producer) ||
         isHeldForOthers(producer);
       if (operation === 'send') sendingEntries.add(entry);
       const isRefused = operation === 'send' || (operation === 'sendOffsets' && !sendingEntries.has(entry));
-      if (isRefused && idle.has(producer)) {
+      if (isRefused && notBegun.has(producer)) {
         report({ ...about(event), kind: 'invalid-order', detail: 'no-transaction', unless });
       }
     },
     exit({ state: { sessions, errors } }) {
       for (const { phase, producer } of sessions) {
-        if (phase === 'open' && errors.length === 0) idle.delete(producer);
+        if (phase === 'open' && errors.length === 0) notBegun.delete(producer);
       }
     },
     escaped(_state, values) {
-      for (const producer of idle) if (values.has(producer)) idle.delete(producer);
+      for (const producer of notBegun) if (values.has(producer)) notBegun.delete(producer);
     },
     retained(_state, value, target) {
-      if (target.kind !== 'object' || target.site.at.file !== linted.file) idle.delete(value);
+      // Other code can reach a producer that is stored in an unknown object, or in one of another file.
+      if (target.kind !== 'object' || target.site.at.file !== linted.file) notBegun.delete(value);
     },
   };
 };

@@ -43,7 +43,10 @@ function privateFieldsOf({ shared, project: { linted } }: Interpreter, producer:
   return reads.every(isReceiver) ? names : [];
 }
 
-/** Whether other code can call no function, such as `getProducer()`, that creates the producer of a send. */
+/**
+ * Whether the producer of a send is created by functions, such as `getProducer()`, that only this file can
+ * call. Outside code then cannot get the producer to connect it.
+ */
 function isCreatedPrivately({ interpreter, producer, site }: OperationEvent): boolean {
   const { functions, variables } = interpreter.project.linted;
   const exported = [...exportedBy(interpreter)]
@@ -51,7 +54,7 @@ function isCreatedPrivately({ interpreter, producer, site }: OperationEvent): bo
     .map(({ fn }) => fn);
   const callsToCreation = producer.kind === 'term' ? (producer.site?.chain ?? []) : [];
   return callsToCreation.every(({ at, caller }) => {
-    // The entry point, and any other function that the send is in too, is no such getter.
+    // Skip the entry point, and any function that also leads to the send: they do not hand the producer out.
     if (!caller?.caller || site.chain.includes(caller)) return true;
     const fn = functions.findLast((candidate) => contains(candidate.at, at));
     if (!fn) return false;
@@ -83,11 +86,12 @@ export const neverConnected: Check = ({ interpreter, report }) => {
   const firstSends = new Map<Value, OperationEvent>();
   /** The producers that a statement at the top level creates itself. */
   const atTopLevel = new Set<Value>();
-  /** Those too that it creates through a function. */
+  /** The producers that are created while the module loads, directly or through a function. */
   const atLoad = new Set<Value>();
   return {
     created({ created, site, path }) {
       const { file, main } = interpreter.project.linted;
+      // With a `path`, the object only owns a producer, as NestJS's `ClientKafka` does.
       if (site.at.file === file && path.length === 0) producers.set(created, undefined);
       if (site.chain.length === 1 && site.caller?.at === main.at) atTopLevel.add(created);
       if (entrySiteOf(site).at === main.at) atLoad.add(created);
@@ -105,7 +109,8 @@ export const neverConnected: Check = ({ interpreter, report }) => {
       const isFirstUse = producers.has(producer) && !producers.get(producer);
       if (!isFirstUse || operation !== profileOf(client).behaviour.needsConnect) return;
       if (session.setup === 'new') firstSends.set(producer, event);
-      // If this path has created the producer, invalid-order.ts may report the same call.
+      // Report at the begin, unless this path has created the producer: invalid-order.ts may then report this
+      // call, and both must choose the same place.
       const site = session.setup ? undefined : session.begin;
       const call = about(site ? { client, operation: 'begin', site } : event);
       producers.set(producer, { ...call, kind: 'invalid-order', detail: 'not-connected' });

@@ -35,6 +35,7 @@ export const outside: Check = ({ report }) => {
       const { client, producer, invocation } = event;
       const { state, site } = invocation;
       const detail = bypassOf(event);
+      // Only paths without an error are judged, so a send in an error handler is not reported.
       if (!detail || state.errors.length > 0) return;
 
       const isSend = detail !== 'consumer';

@@ -52,6 +52,7 @@ const isInvariant = (value: Value): boolean =>
 function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean {
   if (value.kind === 'term') return value.op !== 'resource' && !isCallResult(value);
   if (value.kind === 'object') return state.get(value)?.kind === 'deferred';
+  // A promise that another function call has started, as in `await previousSend`.
   return state.pending.some(({ promise, site }) => promise === value && site.caller !== call);
 }
 
@@ -59,12 +60,15 @@ export const parallelSends: Check = ({ interpreter, report }) => {
   const reported = new Set<Site>();
   /** The calls that may wait for their turn: for an earlier operation, a lock or an unknown wrapper. */
   const queued = new Set<Site | undefined>();
+  const mayWaitForTurn = (call: Site): boolean => queued.has(call) || isLibraryModel(call.at);
+
   return {
     awaited(state, value, { site: { caller } }) {
       if (mayBeQueue(state, value, caller)) queued.add(caller);
     },
     calledUnknown(_, { site, code, args }, isWrapper) {
       if (isWrapper) queued.add(site);
+      // `await acquire('orders')` may take a lock, unlike a call that gets the current record.
       else if (code?.isAwaited && args.every(isInvariant)) queued.add(site.caller);
     },
     operation(event) {
@@ -88,11 +92,7 @@ export const parallelSends: Check = ({ interpreter, report }) => {
         offender: site,
         // Keyed by the earlier send, so that all sends that overlap with it give one report.
         producer: `${start.at.file}:${start.at.start}`,
-        unless: () =>
-          silenceReasonAt(
-            calls.find((call) => queued.has(call) || isLibraryModel(call.at)),
-            'lock',
-          ),
+        unless: () => silenceReasonAt(calls.find(mayWaitForTurn), 'lock'),
       });
     },
   };

@@ -74,12 +74,14 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
   /** Each runner that has a rival, with that rival. */
   const rivals = new Map<Runner, Runner>();
 
+  /** A runner that has never run takes the identity of its first argument, the factory of its producers. */
   const identityOfRunner = (runner: Runner): string | undefined =>
     identities.get(identities.has(runner) ? runner : runner.args[0]);
-  const isClosedUnder = (runner: Runner, site: Site): boolean =>
+  const isClosedByEntryOf = (runner: Runner, site: Site): boolean =>
     closers.get(runner)?.includes(entrySiteOf(site)) ?? false;
   const isTopLevel = ({ site }: Runner): boolean =>
     interpreter.project.moduleOf(entrySiteOf(site).at.file)?.main.at === entrySiteOf(site).at;
+  /** False if one expression creates both runners for different entry points, of which only one may run. */
   const canCoexist = (a: Runner, b: Runner): boolean =>
     a.site.at !== b.site.at ||
     entrySiteOf(a.site) === entrySiteOf(b.site) ||
@@ -87,7 +89,7 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
   const isOfLintedFile = ({ site }: Runner): boolean =>
     entrySiteOf(site).at.file === interpreter.project.linted.file;
 
-  function compare(a: Runner, b: Runner): void {
+  function noteIfRivals(a: Runner, b: Runner): void {
     const identity = identityOfRunner(a);
     if (a === b || identity === undefined || identity !== identityOfRunner(b)) return;
     // Two runners of one imported file are reported there.
@@ -117,21 +119,21 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
       if (!firstRuns.has(runner)) firstRuns.set(runner, site);
       for (const { producer: earlier } of state.sessions) {
         const other = runnerOf.get(earlier);
-        if (other && other !== runner && !isClosedUnder(other, site)) sequences.push({ earlier, runner });
+        if (other && other !== runner && !isClosedByEntryOf(other, site)) sequences.push({ earlier, runner });
       }
     },
     finish() {
       if (identities.size === 0) return;
       for (const { earlier, runner } of sequences) {
         const other = runnerOf.get(earlier);
-        if (other) compare(other, runner);
+        if (other) noteIfRivals(other, runner);
       }
 
       // Runners that stay in shared state exist together, even if no path runs both.
       const kept = [...new Set([...interpreter.shared.values()].flatMap(contentsOf).filter(isRunner))].filter(
-        (runner) => !isClosedUnder(runner, runner.site),
+        (runner) => !isClosedByEntryOf(runner, runner.site),
       );
-      for (const a of kept) for (const b of kept) if (canCoexist(a, b)) compare(a, b);
+      for (const a of kept) for (const b of kept) if (canCoexist(a, b)) noteIfRivals(a, b);
 
       for (const [runner, rival] of rivals) {
         const site = isOfLintedFile(runner) ? reportedSiteOf(runner, rival) : firstRuns.get(runner);

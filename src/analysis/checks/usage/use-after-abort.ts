@@ -31,10 +31,14 @@ import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/error-relations.js';
 import { about, certainOrigins, type Check } from '../check.js';
 
-/** Since its abort, the path has passed an undecided test that may have detected that abort. */
+/**
+ * Since its abort, the path has passed an undecided test that may detect the abort, as `if (this.isOpen)`.
+ */
 const GUARDED = newMark();
 
-/** The same for any undecided test, which is how a commit is guarded: `if (!signal.aborted) commit()`. */
+/**
+ * Since its abort, the path has passed any undecided test. That may guard a commit: `if (!signal.aborted)`.
+ */
 const TESTED = newMark();
 
 /**
@@ -46,18 +50,20 @@ const MAY_HAVE_LEFT = newMark();
 const IN_CALLBACK = newMark();
 
 /**
- * Whether an operation waits for an abort. The engine runs callbacks and async functions at once, so in
- * `records.map(sendOrAbort)` it reaches the first abort before the second send, although the program does
- * not.
+ * Whether an operation really runs after an abort. The engine runs callbacks and async functions at once, so
+ * in `records.map(sendOrAbort)` it reaches the first abort before the second send. The program does not.
  */
-const waitsFor = (abort: Site, { state, site }: OperationEvent): boolean =>
+const runsAfter = (abort: Site, { state, site }: OperationEvent): boolean =>
   site.chain.includes(abort) || (!(state.marks & IN_CALLBACK) && state.pending.length === 0);
 
 /** Whether a test reads state that the analysis does not know, as `this.isOpen` or `isOpen()` may. */
 const mayDetectAbort = (test: Term): boolean =>
   hasFlag(test, Flag.Local | Flag.Shared) || test.freshTerms.at(-1)?.op === 'call';
 
-/** A package's function may be imported under another name, as in `import { redirect as leave }`. */
+/**
+ * Whether a call may throw or exit, by the name in the code or in its package: `import { redirect as leave
+ * }`.
+ */
 const mayLeave = (callee: Value, { code }: Invocation): boolean =>
   [code?.path ?? [], libraryNameOf(callee)?.split(/[:.]/).slice(1) ?? []].some((path) =>
     looksLikeThrowing(path, code?.isAwaited),
@@ -65,7 +71,9 @@ const mayLeave = (callee: Value, { code }: Invocation): boolean =>
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
-/** Whether unknown code that has got one of the errors may have thrown it, or an undecided test may have. */
+/**
+ * Whether the path may have ended earlier: at an undecided test, or in unknown code that rethrows an error.
+ */
 const mayHaveThrown = ({ marks, errors }: State): boolean =>
   (marks & TESTED) !== 0 ||
   errors.some((error) => has(error, Status.Surfaced) || certainOrigins(error).length === 0);
@@ -86,11 +94,11 @@ export const useAfterAbort: Check = ({ interpreter, fates, report }) => {
     const isRetry = relationOf(error, event) === 'retry';
     const mayBeSkipped = mayHaveThrown(state) || ((state.marks & MAY_HAVE_LEFT) !== 0 && !isRetry);
     const mayBeGuarded = (state.marks & GUARDED) !== 0 || (operation === 'commit' && mayBeSkipped);
-    // A test can limit the retries of a failed commit, but cannot make a commit valid after the abort. Nor
-    // can the begin of the next batch, which follows the last retry.
+    // A commit that is retried after the abort is always wrong. A test can only limit the retries, and a
+    // later begin, as for the next batch, comes too late.
     const retriesCommit = isRetry && operation === 'commit';
     if (mayBeGuarded && !retriesCommit) return;
-    if (!belongsToAbort(error, abort) || !waitsFor(abort, event)) return;
+    if (!belongsToAbort(error, abort) || !runsAfter(abort, event)) return;
 
     for (const origin of certainOrigins(error)) {
       report({
