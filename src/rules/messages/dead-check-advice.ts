@@ -47,8 +47,8 @@ const alreadyChecks = (spelling: string): string =>
 function spellingAdvice(finding: Finding, { field, name, on }: ErrorSpelling, property: string): string {
   const spelled = field === 'code' ? constantAccess(finding.client, name) : name;
   const value = field === 'code' || field === 'class' ? `\`${spelled}\`` : `'${name}'`;
-  if (isChecked(finding, field === 'class' ? 'instanceof' : field, name))
-    return alreadyChecks(`for ${value}`);
+  const tested = field === 'class' ? 'instanceof' : field;
+  if (isChecked(finding, tested, name)) return alreadyChecks(`for ${value}`);
   if (field === 'class') return `Check for ${value}.`;
   if (on === 'inner') return `Use \`findBy('${field}', ${value})\`.`;
   if (on === 'cause') return `Check \`cause.${field}\` for ${value}.`;

@@ -119,6 +119,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     else reports.push(found);
   }
 
+  /** Whether other files can reach the producer, or another function of this file may end its transaction. */
   function mayBeEndedElsewhere({ report: found, producer, hasFailed }: OpenOnProducer): boolean {
     const isCreatedHere = creationSiteOf(producer)?.at.file === interpreter.project.linted.file;
     if (!isCreatedHere || isExportedOrReturned(interpreter, producer)) return true;

@@ -144,6 +144,7 @@ const UNKNOWN_METHOD_ADVICE =
 const readsField = (value: Value, name: string): boolean =>
   value.kind === 'term' && (fieldNameOf(value) === name || value.args.some((arg) => readsField(arg, name)));
 
+/** What is wrong with the style of a call: its callback, or a transaction object that it discards. */
 function detailOf(event: ClientCall, usesGetter: () => boolean): DetailOf<'invalid-call'> | undefined {
   const { method, client, invocation } = event;
   const { operation, style } = method;
