@@ -33,8 +33,8 @@ const NONE: ReadonlySet<Operation> = new Set();
 const ABORT: ReadonlySet<Operation> = new Set(['abort']);
 
 /**
- * The operations of a call that goes straight to the client. An abort that no path reaches is recognised by
- * its receiver.
+ * The operations of a call that goes straight to the client. The analysis does not know an abort that no path
+ * reaches, so that counts if it has the same receiver as an operation that was reached.
  */
 export function directOperationsAt(
   { analysis, sourceCode }: FixContext,
@@ -145,7 +145,10 @@ export function functionOf(context: FixContext, code: Code): Code | undefined {
   return fn && { source, node: fn };
 }
 
-/** Whether some node of a piece of code, or of the functions of this file that it calls, passes a test. */
+/**
+ * Whether some node of a piece of code, or of the functions of this file that it calls, passes a test.
+ * The test's `tree` is the code or the called function in which the node was found.
+ */
 export function reaches(
   context: FixContext,
   code: TSESTree.Node,

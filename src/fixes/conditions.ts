@@ -36,6 +36,7 @@ export const SUPERSEDED: ReadonlyMap<Applicability, readonly Applicability[]> = 
   [UNKNOWN_CALLERS, [OTHER_FILES_CALL]],
 ]);
 
+/** The reasons of a fix, without those that another of its reasons supersedes. */
 export function conditionsOf(applicability: Applicability): FixReason[] {
   const superseded = [...SUPERSEDED]
     .filter(([reason]) => hasReason(applicability, reason))

@@ -30,6 +30,7 @@ export function isTrustedLogger(context: FixContext, callee: TSESTree.Node): boo
   );
 }
 
+/** `['this', 'logger', 'warn']` for `this.logger.warn`. */
 function pathOf(callee: TSESTree.Node): string[] {
   const node = unwrapped(callee);
   const name = node.type === T.ThisExpression ? 'this' : (lastNameOf(node) ?? '');

@@ -47,10 +47,10 @@ export function optionOf<Ids extends string>(candidate: Candidate<Ids>, context:
   const { autofix, applicability: limit = SAFE } = candidate;
   const option = { resolves: [context.finding], ...candidate, fixContext: context, cleanUp: [] };
   if (limit.tier === 'none') return { ...option, applicability: limit };
-  const guess = context.finding.isGuessed ? GUESSES_NAMES : SAFE;
+  const ofGuessedNames = context.finding.isGuessed ? GUESSES_NAMES : SAFE;
   // A restart deletes nothing, and gives the callers no new failure of a send.
   if (autofix?.is === 'restart') {
-    return { ...option, applicability: weakest(limit, guess), restarted: [context.finding] };
+    return { ...option, applicability: weakest(limit, ofGuessedNames), restarted: [context.finding] };
   }
 
   const change = withCommentsOnOwnLines(context.sourceCode, candidate.change);
@@ -58,7 +58,7 @@ export function optionOf<Ids extends string>(candidate: Candidate<Ids>, context:
   const withCleanUp = [...change, ...cleanUp];
   const inFile = weakest(
     limit,
-    guess,
+    ofGuessedNames,
     outdatesComment(context.sourceCode, change) ? OUTDATES_COMMENT : SAFE,
     isAutofix(context, candidate, withCleanUp) ? SAFE : safetyAsSuggestion(context, candidate),
     context.finding.deadTest || autofix?.is === 'remove-branch' ? safetyOfDeadBranch(context) : SAFE,
@@ -90,8 +90,9 @@ const altersErrors = ({ finding: { kind } }: FixContext, { autofix, raisesAt }: 
   (hasFixProperty(kind, 'may-raise') && raisesAt !== undefined);
 
 /**
- * A kafkajs consumer stops after one error of its handler, and delivers the record again after another. State
- * that the first delivery has left, such as a set of seen ids, can then make it skip the record.
+ * Lowers the tier if a fix changes which error a consumer's callback throws. kafkajs stops for some errors,
+ * and delivers the record again for others. State that the first delivery has left, such as a set of seen
+ * ids, can then make the callback skip the record.
  */
 function withConsumer(
   context: FixContext,
@@ -101,6 +102,7 @@ function withConsumer(
   const { kind, deadTest, isInConsumer } = context.finding;
   if (!isInConsumer || deadTest) return found;
 
+  // Correcting a misspelt name makes a dead branch run, which may throw.
   const correctsName =
     candidate.removesCrash ?? (kind === 'dead-test' && candidate.messageId !== 'removeTest');
   if (!correctsName && !altersErrors(context, candidate)) return found;

@@ -2,7 +2,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { inserted, spanOf, type Change } from './editing/change.js';
 import type { Option } from './option.js';
-import { concernedBy } from './verification/scope.js';
+import { entryPointsConcernedBy } from './verification/scope.js';
 
 /**
  * An unsafe fix, widened so that ESLint does not apply it with fixes that it was not verified with. ESLint
@@ -13,7 +13,7 @@ import { concernedBy } from './verification/scope.js';
  */
 export function widenedUnsafeFix(option: Option<string>, unit: TSESTree.Node): Change {
   const { analysis, sourceCode } = option.fixContext;
-  const entryPoints = concernedBy(option, analysis, sourceCode) ?? analysis.entryPoints;
+  const entryPoints = entryPointsConcernedBy(option, analysis, sourceCode) ?? analysis.entryPoints;
   const [start, end] = spanOf([unit, ...[...entryPoints].flatMap(({ node }) => node ?? [])]);
   const change = [...option.change, ...option.cleanUp];
   const [from, to] = spanOf(change);

@@ -30,7 +30,7 @@ const RESPONSE_METHOD = /^(?:status|sendStatus|code|writeHead|send|json|end)$/;
 const HTTP_STATUS = /^[2-5]\d\d$/;
 
 /** The statements that follow an abort in its handler or its helper. */
-export function restAfter(abort: TSESTree.Node): StatementList {
+export function statementsAfterAbort(abort: TSESTree.Node): StatementList {
   const handler = enclosingCatch(abort);
   return statementsAfter(abort).filter((statement) => !handler || contains(handler, statement));
 }
@@ -128,13 +128,15 @@ export function safetyAfterCommit(
 export function canBeGuarded(context: FixContext, abort: TSESTree.Node): boolean {
   const handler = enclosingCatch(abort);
   const error = handler?.param?.type === T.Identifier ? handler.param.name : undefined;
-  const rest = restAfter(abort);
+  const rest = statementsAfterAbort(abort);
+  // An earlier test of `isActive()` is taken to keep the abort from following a commit.
   const mayFollowCommit =
     handler &&
     reaches(context, handler.parent.block, (node) => context.analysis.operationsAt(node).has('commit')) &&
     !statementsBefore(abort, handler.range[0]).some((statement) =>
       namesIn(context.sourceCode, statement).has('isActive'),
     );
+  // A `break` or a `continue` would carry on with a producer whose abort has failed.
   if (!mayFollowCommit) return !exitsOf(rest).some(isJump);
 
   // The commit may have succeeded, so the rest must not act as if the transaction had been aborted.

@@ -16,7 +16,7 @@ import { isSameCode } from '../editing/statements.js';
 import { doesOnly, effectsOf, LOG_LEVELS, mayDo } from '../effects.js';
 import { holdsProducer } from './producers.js';
 
-/** The analysis does not run a dead branch, so a call of the client is recognised by its receiver. */
+/** Whether a call goes to the client, judged by its receiver: the analysis does not run a dead branch. */
 function isClientCall(context: FixContext, call: TSESTree.CallExpression): boolean {
   const { analysis, sourceCode } = context;
   const targetOf = (node: TSESTree.Node): TSESTree.Node =>
@@ -55,6 +55,7 @@ function isApplicationCall(context: FixContext, call: TSESTree.CallExpression): 
     !isLibraryMethod(context, call) &&
     !LOG_LEVELS.test(calledMethod(call)?.name ?? '') &&
     globalPathOf(sourceCode, call.callee) !== 'setTimeout' &&
+    // Only the call itself counts here, without its arguments.
     effectsOf(context, call, sourceCode, (part) => part !== call).has('unknown')
   );
 }

@@ -7,10 +7,10 @@ import { wrapped } from '../../support/syntax/unwrapped.js';
 import type { Source } from '../candidate.js';
 
 /** For `handle.bind(this)`, the `bind` call. For any other reference to a function, the reference itself. */
-export function bound(reference: TSESTree.Node): TSESTree.Node {
+export function withBind(reference: TSESTree.Node): TSESTree.Node {
   const use = wrapped(reference);
   const call = use.parent?.type === T.MemberExpression ? use.parent.parent : undefined;
-  return call && calledMethod(call)?.name === 'bind' ? bound(call) : use;
+  return call && calledMethod(call)?.name === 'bind' ? withBind(call) : use;
 }
 
 /** The consumers of kafkajs and of Confluent's client deliver a record again when these callbacks throw. */
@@ -21,4 +21,4 @@ export const isGivenToConsumer = ({ parent }: TSESTree.Node): boolean =>
 export const isConsumerCallback = (source: Source, fn: TSESTree.Node | undefined): boolean =>
   fn !== undefined &&
   isFunction(fn) &&
-  [fn, ...(referencesTo(source, fn) ?? [])].map(bound).some(isGivenToConsumer);
+  [fn, ...(referencesTo(source, fn) ?? [])].map(withBind).some(isGivenToConsumer);

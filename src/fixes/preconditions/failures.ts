@@ -22,10 +22,8 @@ import { mayDo, onlyRecords } from '../effects.js';
 import { hasType } from '../../support/syntax/node-kinds.js';
 import { acceptsMissingArguments } from '../../support/built-ins.js';
 
-/**
- * The fields that a consumer always passes to its callback. A record's key, value and headers can be null.
- */
-const GIVEN = /^(batch|messages?|topic|partition|offset|lastOffset)$/;
+/** The fields that a consumer always passes to its callback. A key, a value and headers can be null. */
+const CONSUMER_FIELDS = /^(batch|messages?|topic|partition|offset|lastOffset)$/;
 
 /** Expressions whose value does not come from the input. */
 const SELF_CONTAINED = [
@@ -46,17 +44,17 @@ const LOOK_UP_METHODS = ['find', 'get', 'at'];
 function hasConsumerFieldName(node: TSESTree.Node): boolean {
   const names =
     node.type === T.ObjectPattern ? node.properties.map((part) => ('key' in part ? part.key : part)) : [node];
-  return names.every((name) => GIVEN.test(lastNameOf(name) ?? ''));
+  return names.every((name) => CONSUMER_FIELDS.test(lastNameOf(name) ?? ''));
 }
 
 /** Whether a value cannot be null or undefined, whatever the input. */
-function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
+function isNeverMissing(context: FixContext, expression: TSESTree.Node): boolean {
   const node = unwrapped(expression);
   if (context.finding.isInConsumer && hasConsumerFieldName(node)) return true;
   // `value ?? fallback` and `value || fallback` are present if the fallback is.
-  if (node.type === T.LogicalExpression) return node.operator !== '&&' && isPresent(context, node.right);
+  if (node.type === T.LogicalExpression) return node.operator !== '&&' && isNeverMissing(context, node.right);
   if (node.type === T.CallExpression) {
-    // `order?.total()` or `total()!`
+    // `order?.total()` may give undefined, and `total()!` suggests that it can.
     if (node !== expression) return false;
     return !LOOK_UP_METHODS.includes(calledMethod(node)?.name ?? '') && !mayDo(context, node, 'unknown');
   }
@@ -79,7 +77,7 @@ function isPresentInVariable(context: FixContext, node: TSESTree.Node, base: TSE
   if (base !== node) return false;
 
   const init = initialiserOf(variable);
-  if (init) return init.range[1] <= node.range[0] && isPresent(context, init);
+  if (init) return init.range[1] <= node.range[0] && isNeverMissing(context, init);
   const isCaughtError = definition.node.type === T.CatchClause;
   return isCaughtError || isConsumerCallback(context.sourceCode, definition.name.parent);
 }
@@ -142,7 +140,7 @@ export const hasOtherFailures = (context: FixContext, code: TSESTree.Node): bool
     if (node.type === T.ThrowStatement) {
       return !contains(tree, enclosingCatch(node) ?? context.sourceCode.ast);
     }
-    return requiredBy(context, node).some((operand) => !isPresent(context, operand));
+    return requiredBy(context, node).some((operand) => !isNeverMissing(context, operand));
   });
 
 /** Whether code awaits a call that the analysis does not follow, such as a callback or a database query. */

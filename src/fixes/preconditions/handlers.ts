@@ -11,7 +11,7 @@ import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import type { Handler } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { isMutated, isAwaited } from '../../support/syntax/usage.js';
 import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
 import { someNode } from '../../support/syntax/walk.js';
@@ -43,6 +43,12 @@ export function attemptOf({ parent }: Handler): TSESTree.Node {
 export const errorOf = (handler: Handler): TSESTree.Node | null | undefined =>
   handler.type === T.CatchClause ? handler.param : parametersOf(handler)[0];
 
+/** The name of a handler's error. Without one, as in `catch {`, it is `''`, which matches no identifier. */
+export function caughtNameOf(handler: Handler): string {
+  const error = errorOf(handler);
+  return error ? (lastNameOf(error) ?? '') : '';
+}
+
 export const alwaysThrows = (block: TSESTree.BlockStatement): boolean =>
   alwaysLeaves(block) && exitsOf(block.body).every(({ type }) => type === T.ThrowStatement);
 
@@ -63,14 +69,14 @@ export function dropsOwnError(source: Source, call: TSESTree.Node): boolean {
 }
 
 /**
- * Whether a handler may be made to throw. It may not if it passes the record on, as to a dead-letter topic,
- * or skips bad items in a loop.
+ * The tier for making a handler throw. There is no fix if it passes the record on, as to a dead-letter topic,
+ * or if `safetyOfPropagating` refuses one.
  */
-export function safetyOfLeaving(context: FixContext, handler: Handler): Applicability {
+export function safetyOfRethrowing(context: FixContext, handler: Handler): Applicability {
   return passesWorkOn(context, handler) ? PASSES_WORK_ON : safetyOfPropagating(context, handler);
 }
 
-/** The same for a handler that does nothing else that can run. */
+/** Refuses to let errors out of a handler that ignores them on purpose, or skips bad items in a loop. */
 export function safetyOfPropagating(context: FixContext, handler: Handler): Applicability {
   if (explainsSwallowing(context.sourceCode, handler)) return DELIBERATE;
   return isInLoop(handler.parent) && hasOtherFailures(context, attemptOf(handler)) ? STOPS : SAFE;
@@ -113,7 +119,8 @@ export function passesWorkOn(
     const operations = context.analysis.operationsAt(call);
     if (operations.size > 0) return operations.has('send');
 
-    // In a branch that no error takes, the analysis has not resolved `producer.disconnect()` either.
+    // The analysis has not resolved the calls in a branch that no error takes. There a method of the producer
+    // or the transaction passes work on only if it is named like a send, unlike `producer.disconnect()`.
     const isSend = /^(?:send|produce)/.test(calledMethod(call)?.name ?? '');
     const isCallersObject = (node: TSESTree.Node): boolean =>
       isOuterVariable(node) && isParameter(sourceCode, node) && (isSend || !isClient(node));

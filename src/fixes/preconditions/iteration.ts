@@ -34,6 +34,7 @@ function isKnownArray(source: Source, expression: TSESTree.Node): boolean {
   return (
     method !== undefined &&
     ARRAY_METHODS.test(method.name) &&
+    // Only earlier code is followed, so that `const a = a.map(…)` does not recurse forever.
     value.range[1] <= expression.range[1] &&
     isKnownArray(source, method.receiver)
   );

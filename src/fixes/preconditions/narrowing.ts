@@ -50,7 +50,7 @@ const isLiteralLike = (value: TSESTree.Node | null): boolean =>
   isAbsentValue(value) ||
   hasType(unwrapped(value), [T.Literal, T.MemberExpression, T.ObjectExpression]);
 
-/** Whether a use can fail with a narrower type. It is compared, has a member read, or is copied for that. */
+/** Whether a use may not compile with a narrower type: it is compared, called, read from or copied. */
 function needsWideType(use: TSESTree.Node): boolean {
   const { parent } = use;
   if (parent?.type === T.BinaryExpression) return ![parent.left, parent.right].some(isAbsentValue);

@@ -47,7 +47,7 @@ function choosesReceiver(source: Source, send: TSESTree.Node, fn: TSESTree.Node)
   return values.length > 1 || [receiver, ...values].some(({ type }) => BRANCHING.includes(type));
 }
 
-/** Whether a begin always runs before a node, in its function or in one around it. */
+/** Whether a begin always runs before a node, in its function or an outer one, from the offset `from` on. */
 export const followsBegin = (context: FixContext, node: TSESTree.Node, from = 0): boolean =>
   statementsBefore(node, from).some((statement) => alwaysBegins(context, statement));
 

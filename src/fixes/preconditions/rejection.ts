@@ -14,7 +14,6 @@ import {
   nextInChain,
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
 import { wrapped } from '../../support/syntax/unwrapped.js';
 import { globalPathOf, variableOf } from '../../support/syntax/variables.js';
 import {
@@ -32,12 +31,12 @@ import {
 } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
 import { isCertainResponse } from './after-abort.js';
-import { bound, isGivenToConsumer } from './consumers.js';
+import { withBind, isGivenToConsumer } from './consumers.js';
 import { localCallee, reaches } from '../calls.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { endsLoop, skipsCleanup } from './skipped-work.js';
 import { hasOtherFailures } from './failures.js';
-import { attemptOf, errorOf } from './handlers.js';
+import { attemptOf, caughtNameOf } from './handlers.js';
 
 interface Search extends FixContext {
   /** A handler on the way already rethrows some errors, so callers in other files must expect a rejection. */
@@ -67,7 +66,7 @@ export function propagationFrom(context: FixContext, place: TSESTree.Node): Appl
   // One malformed record would stop the consumer.
   if (hasOtherErrors && context.finding.isInConsumer) return STOPS;
 
-  const follow = place.type === T.CallExpression ? rejectionOf : throwAt;
+  const follow = place.type === T.CallExpression ? followPromise : followThrow;
   const further = follow({ ...context, hasOtherErrors }, place, new Set());
   return weakest(
     unlessWorkIsSkipped(context, place, further),
@@ -92,14 +91,15 @@ function unlessWorkIsSkipped(
  * The tier for a handler that now receives more errors. Only the top-level handler of a script may exit the
  * process for errors of any kind.
  */
-function arrivalAt(context: Search, handler: TSESTree.Node | null | undefined): Applicability {
+function safetyOfHandler(context: Search, handler: TSESTree.Node | null | undefined): Applicability {
   const code = isHandler(handler) ? handler : handler && declaredFunction(context.sourceCode, handler);
   if (!code) return SAFE;
+  // A handler inside a function would end the process for the application's own errors too.
   if (context.hasOtherErrors && enclosingFunction(handler ?? code) && mayDo(context, code, 'exit')) {
     return STOPS;
   }
 
-  const error = lastNameOf(errorOf(code) ?? code) ?? '';
+  const error = caughtNameOf(code);
   const suitsAnyError = (statement: TSESTree.Node): boolean =>
     doesOnly(context, statement, ...PASSIVE, 'abort', 'close', 'exit') ||
     isCertainResponse(context.sourceCode, statement, error);
@@ -108,34 +108,36 @@ function arrivalAt(context: Search, handler: TSESTree.Node | null | undefined): 
 }
 
 /** Follows an exception that is thrown at a node. */
-function throwAt(context: Search, node: TSESTree.Node, callers: Callers): Applicability {
+function followThrow(context: Search, node: TSESTree.Node, callers: Callers): Applicability {
   const attempt = enclosingTry(node);
   if (!attempt) {
     const fn = enclosingFunction(node);
     if (!fn) return ENDS_SCRIPT;
-    return fn.async ? rejectionBy(context, fn, callers) : UNHANDLED;
+    return fn.async ? followToCallers(context, fn, callers) : UNHANDLED;
   }
 
   const { handler } = attempt;
-  const arrival = arrivalAt(context, handler);
+  const ofHandler = safetyOfHandler(context, handler);
   if (handler && !mayRethrow(context, handler)) {
     // The error ends here, but a handler that leaves, as with `return`, skips the code after the `try`.
-    return exitsOf(handler.body.body).length > 0 ? unlessWorkIsSkipped(context, attempt, arrival) : arrival;
+    return exitsOf(handler.body.body).length > 0
+      ? unlessWorkIsSkipped(context, attempt, ofHandler)
+      : ofHandler;
   }
-  const further = throwAt(handler ? pastHandler(context) : context, attempt, callers);
-  return weakest(arrival, unlessWorkIsSkipped(context, attempt, further));
+  const further = followThrow(handler ? pastHandler(context) : context, attempt, callers);
+  return weakest(ofHandler, unlessWorkIsSkipped(context, attempt, further));
 }
 
 const pastHandler = (search: Search): Search => ({ ...search, isExpected: true });
 
 /** Follows the rejection of a promise, along its chain and then to the code that awaits or returns it. */
-function rejectionOf(context: Search, promise: TSESTree.Node, callers: Callers): Applicability {
+function followPromise(context: Search, promise: TSESTree.Node, callers: Callers): Applicability {
   const next = nextInChain(promise);
   if (next) {
     const handler = rejectionHandlerOf(next);
-    const arrival = arrivalAt(context, handler);
-    if (handler && !mayRethrow(context, handler)) return arrival;
-    return weakest(arrival, rejectionOf(handler ? pastHandler(context) : context, next, callers));
+    const ofHandler = safetyOfHandler(context, handler);
+    if (handler && !mayRethrow(context, handler)) return ofHandler;
+    return weakest(ofHandler, followPromise(handler ? pastHandler(context) : context, next, callers));
   }
 
   const node = wrapped(promise);
@@ -143,10 +145,10 @@ function rejectionOf(context: Search, promise: TSESTree.Node, callers: Callers):
   const fn = enclosingFunction(node);
   switch (parent?.type) {
     case T.AwaitExpression:
-      return unlessWorkIsSkipped(context, parent, throwAt(context, parent, callers));
+      return unlessWorkIsSkipped(context, parent, followThrow(context, parent, callers));
     case T.ReturnStatement:
     case T.ArrowFunctionExpression:
-      return fn ? rejectionBy(context, fn, callers) : UNHANDLED;
+      return fn ? followToCallers(context, fn, callers) : UNHANDLED;
     default:
       // `main();`, in a file that does nothing else.
       return !fn && discardOf(node) && context.analysis.entryPoints.length === 1 ? ENDS_SCRIPT : UNHANDLED;
@@ -172,32 +174,34 @@ function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
 }
 
 /** Unknown callers expect a rejection if the function already rethrows some errors. */
-const rejectionToUnknown = ({ isExpected }: Search): Applicability => (isExpected ? SAFE : UNKNOWN_CALLERS);
+const safetyForUnknownCallers = ({ isExpected }: Search): Applicability =>
+  isExpected ? SAFE : UNKNOWN_CALLERS;
 
 /** Follows the rejection of a function to each of its callers. */
-function rejectionBy(context: Search, fn: FunctionNode, callers: Callers): Applicability {
+function followToCallers(context: Search, fn: FunctionNode, callers: Callers): Applicability {
   if (callers.has(fn)) return SAFE;
   const references = fn.generator ? undefined : referencesTo(context.sourceCode, fn);
   const more = new Set(callers).add(fn);
   // A function without a reference may be called by another script.
-  if (!references?.length) return rejectionToUnknown(context);
-  return weakest(...references.map((reference) => rejectionAt(context, reference, more)));
+  if (!references?.length) return safetyForUnknownCallers(context);
+  return weakest(...references.map((reference) => followReference(context, reference, more)));
 }
 
 /** Follows one reference to a function that now rejects: a call of it, or its use as a callback. */
-function rejectionAt(context: Search, reference: TSESTree.Node, callers: Callers): Applicability {
-  const use = bound(reference);
+function followReference(context: Search, reference: TSESTree.Node, callers: Callers): Applicability {
+  const use = withBind(reference);
   const { parent } = use;
   if (parent?.type !== T.CallExpression) {
-    if (!isGivenToConsumer(use)) return rejectionToUnknown(context);
+    if (!isGivenToConsumer(use)) return safetyForUnknownCallers(context);
     return context.hasOtherErrors ? STOPS : STOPS_CONSUMER;
   }
-  if (parent.callee === use || isChainCall(parent)) return rejectionOf(context, parent, callers);
+  if (parent.callee === use || isChainCall(parent)) return followPromise(context, parent, callers);
   // `withLock(task)`: if the analysis has seen the wrapper run the task, assume that it rejects when the task
   // does.
   const isWrapper =
     context.analysis.operationsAt(parent).size > 0 &&
     !discardOf(parent) &&
     !globalPathOf(context.sourceCode, parent.callee);
-  return isWrapper && !localCallee(context, parent) ? rejectionOf(context, parent, callers) : UNHANDLED;
+  // A wrapper in this file is not followed, so it counts as a caller that may not handle the rejection.
+  return isWrapper && !localCallee(context, parent) ? followPromise(context, parent, callers) : UNHANDLED;
 }

@@ -47,36 +47,36 @@ function branchesOf(statement: TSESTree.Node | null): readonly Branch[] {
 
 const statementsOf = ({ consequent }: Branch): StatementList => [consequent].flat().flatMap(bodyOf);
 
-/** Whether only the errors that match no branch of an `if` chain reach the statement after it. */
-const isGuard = (statement: TSESTree.Node | null): boolean =>
+/** Whether each branch of an `if` chain leaves, so that only the unlisted errors reach the next statement. */
+const allBranchesLeave = (statement: TSESTree.Node | null): boolean =>
   statement?.type === T.IfStatement &&
   alwaysLeaves(statement.consequent) &&
-  (!statement.alternate || isGuard(statement.alternate));
+  (!statement.alternate || allBranchesLeave(statement.alternate));
 
 /** Whether a `switch` has a `default` above its last case. */
-const hasEarlyDefault = (choice: TSESTree.Node): boolean =>
-  choice.type === T.SwitchStatement && choice.cases.slice(0, -1).some(({ test }) => !test);
+const hasEarlyDefault = (branching: TSESTree.Node): boolean =>
+  branching.type === T.SwitchStatement && branching.cases.slice(0, -1).some(({ test }) => !test);
 
 /**
  * The last branch of a handler that only chooses among errors, and whose default at most logs. The default
  * must be reached by the unlisted errors alone, and no statement may follow it.
  */
 function lastBranchOf(context: FixContext, { body }: TSESTree.BlockStatement): Branch | undefined {
-  const choice = body.findLast((statement) => branchesOf(statement).length > 0);
-  const last = choice && branchesOf(choice).at(-1);
-  if (!choice || !last) return undefined;
+  const branching = body.findLast((statement) => branchesOf(statement).length > 0);
+  const last = branching && branchesOf(branching).at(-1);
+  if (!branching || !last) return undefined;
 
-  const isGuardOrLog = (statement: TSESTree.Statement): boolean =>
-    isGuard(statement) || (doesOnly(context, statement, 'log') && exitsOf([statement]).length === 0);
-  if (!body.slice(0, body.indexOf(choice)).every(isGuardOrLog)) return undefined;
-  // The listed errors would reach the statements after the choice too.
-  if (choice !== body.at(-1) && !isGuard(choice)) return undefined;
+  const leavesOrLogs = (statement: TSESTree.Statement): boolean =>
+    allBranchesLeave(statement) || (doesOnly(context, statement, 'log') && exitsOf([statement]).length === 0);
+  if (!body.slice(0, body.indexOf(branching)).every(leavesOrLogs)) return undefined;
+  // The listed errors would reach the statements after the `if` or `switch` too.
+  if (branching !== body.at(-1) && !allBranchesLeave(branching)) return undefined;
 
   const { statements } = defaultOf(context.sourceCode, last);
   const end = statements.at(-1);
   const hasExit = end !== undefined && isBareExit(end);
   // A case falls through into the default, or the default into a case.
-  if (fallsIntoDefault(choice) || (!hasExit && hasEarlyDefault(choice))) return undefined;
+  if (fallsIntoDefault(branching) || (!hasExit && hasEarlyDefault(branching))) return undefined;
 
   const beforeExit = hasExit ? statements.slice(0, -1) : statements;
   return beforeExit.every((statement) => isLogLine(context, statement)) ? last : undefined;
@@ -100,6 +100,7 @@ const cannotFailByItself = (context: FixContext, statement: TSESTree.Node): bool
   onlyClientCallsCanThrow(context, statement) ||
   (isLogLine(context, statement) &&
     !hasOtherFailures(context, statement) &&
+    // The one call is that of the logger.
     nodesIn(context.sourceCode, statement).filter(isCalled).length === 1);
 
 const IN_TRANSACTION: readonly Effect[] = [

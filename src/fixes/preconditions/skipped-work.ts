@@ -14,12 +14,12 @@ const hasExternalEffects = (context: FixContext, code: TSESTree.Node): boolean =
  * Whether a new exception at a node would skip a statement with an effect, such as the release of a lock, or
  * replace another exception in a `finally`.
  *
- * @param isFinal - The exception ends the process, so Kafka's operations do not count.
+ * @param endsProcess - The exception ends the process, so Kafka's operations do not count.
  */
-export function skipsCleanup(context: FixContext, node: TSESTree.Node, isFinal = false): boolean {
+export function skipsCleanup(context: FixContext, node: TSESTree.Node, endsProcess = false): boolean {
   const matters = (next: TSESTree.Node): boolean =>
     hasExternalEffects(context, next) ||
-    (!isFinal && (operationsIn(context, next).includes('begin') || performs(context, next, 'close')));
+    (!endsProcess && (operationsIn(context, next).includes('begin') || performs(context, next, 'close')));
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
     const { parent } = at;
     if (parent.type === T.TryStatement && parent.finalizer === at) return true;

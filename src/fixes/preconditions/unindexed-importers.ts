@@ -43,15 +43,16 @@ const codeFilesIn = perSnapshot((root): readonly string[] =>
   ),
 );
 
-/** The arguments of a file's computed imports. One that is not known is empty. */
+/** The text of the arguments of a file's computed imports. An import of a whole folder gives `''`. */
 const computedPathsIn = perSnapshot((file): readonly string[] => {
   const pathsIn = (code: string): string[] =>
     FOLDER_IMPORT.test(code) ? [''] : Array.from(code.matchAll(COMPUTED_IMPORT), ([, path = '']) => path);
   const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
+  // Most files have no match, which saves removing their comments.
   return pathsIn(text).length > 0 ? pathsIn(withoutCommentLines(text)) : [];
 });
 
-/** False if a computed path starts with another folder, as `'./locales/' + name` does, or is of JSON. */
+/** Whether a computed import in `loader` may load a file. `'./locales/' + name` and JSON paths may not. */
 function mayLeadTo(file: string, argument: string, loader: string): boolean {
   const folder = LEADING_FOLDER.exec(argument)?.[1];
   // A build's output folder may hold the compiled file.

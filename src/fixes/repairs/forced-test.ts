@@ -3,7 +3,6 @@ import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import type { Handler } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
 import { usesOf } from '../../support/syntax/variables.js';
 import { RUNS_RECOVERY, SAFE, weakest } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
@@ -14,7 +13,7 @@ import { isRethrow, removedWithLine, statementsAfter, statementsBefore } from '.
 import { isCertainResponse } from '../preconditions/after-abort.js';
 import { operationsIn } from '../calls.js';
 import { doesOnly, PASSIVE } from '../effects.js';
-import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
+import { attemptOf, caughtNameOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
 import { statementsOfDefault } from '../simplifier/switches.js';
 import { canForce } from './forcible-tests.js';
 import type { Repair } from './repair.js';
@@ -90,7 +89,7 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
   const rethrows = isRethrow(exitsOf(code), errorOf(handler)) && code.some(alwaysLeaves);
   const isSameFailure = rethrows && code.every((statement) => doesOnly(context, statement, ...PASSIVE));
   const closes = code.some((statement) => operationsIn(context, statement).includes('close'));
-  const errorName = lastNameOf(errorOf(handler) ?? handler) ?? '';
+  const errorName = caughtNameOf(handler);
   const exceptResponses = code.filter((statement) => !isCertainResponse(sourceCode, statement, errorName));
   return [
     {

@@ -12,7 +12,7 @@ import type { FixContext, Source } from '../candidate.js';
 import type { Branch } from '../editing/default-of.js';
 import { bodyOf, siblingsAfter, type StatementList } from '../editing/statements.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
-import { errorOf, testsOnlyError } from '../preconditions/handlers.js';
+import { caughtNameOf, testsOnlyError } from '../preconditions/handlers.js';
 
 export interface GuardedRecovery {
   /** The handler that has the branch, or a function that it calls. */
@@ -91,7 +91,7 @@ export function guardedRecoveriesOf(context: FixContext, handler: Handler): Guar
     .flatMap(({ test, side, divertsRecoverable }) => {
       const owner = sourceCode.getAncestors(test).findLast(isHandler);
       if (!owner || !reaches(context, handler, (node) => contains(test, node))) return [];
-      const error = lastNameOf(errorOf(owner) ?? owner) ?? '';
+      const error = caughtNameOf(owner);
       // A test of shared state or of an option, such as `!isStopping`, has its own reason.
       const isAboutFailure =
         divertsRecoverable ||

@@ -6,7 +6,6 @@
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isHandler } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
 import { isWritten } from '../../support/syntax/usage.js';
 import { usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
@@ -16,7 +15,7 @@ import { isTested } from '../editing/dead-branch.js';
 import { enclosingStatement } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
 import { mayResend } from '../preconditions/after-abort.js';
-import { errorOf, testsOnlyError } from '../preconditions/handlers.js';
+import { caughtNameOf, testsOnlyError } from '../preconditions/handlers.js';
 import { forced } from './forced-test.js';
 import { isLocal } from './forcible-tests.js';
 import { finished } from './repair.js';
@@ -25,7 +24,7 @@ export function withRecoveryFlag(context: FixContext): Unnamed[] {
   const { sourceCode, finding } = context;
   const { node: handler } = finding;
   if (!isHandler(handler)) return [];
-  const error = lastNameOf(errorOf(handler) ?? handler) ?? '';
+  const error = caughtNameOf(handler);
   // A flag that is also read elsewhere may mean more, such as "the work can be repeated".
   const onlyGuardsRecovery = (flag: TSESTree.Node): boolean => {
     const [read, ...others] = usesOf(sourceCode, flag).filter((use) => !isWritten(use));

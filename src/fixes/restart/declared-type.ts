@@ -61,14 +61,14 @@ function memberOf(
   );
   if (declared) return { ...at, node: declared };
 
-  for (const next of meaningsOf(context, at, depth + 1)) {
+  for (const next of typeSourcesOf(context, at, depth + 1)) {
     const found = next === 'any' ? next : memberOf(context, next, name, depth + 1);
     if (found) return found;
   }
   return undefined;
 }
 
-/** The parameter of a callback gets its type from the callee, so only that of a declared function counts. */
+/** Whether a node is a parameter of type `any`. That of a callback is not: the callee gives it a type. */
 function isUntypedParameter(node: TSESTree.Node): boolean {
   const fn = node.parent;
   if (node.type !== T.Identifier || node.typeAnnotation || !fn || !isFunction(fn)) return false;
@@ -97,11 +97,11 @@ function fieldIn(
 }
 
 /** Where to look next for the members of a value or a type: its annotation, its declaration or its parts. */
-function meaningsOf(context: FixContext, at: Declaration, depth: number): (Declaration | 'any')[] {
+function typeSourcesOf(context: FixContext, at: Declaration, depth: number): (Declaration | 'any')[] {
   const { node } = at;
   const annotation = 'typeAnnotation' in node ? node.typeAnnotation : undefined;
   if (annotation) return [{ ...at, node: annotation }];
-  if (node.type === T.Identifier) return meaningsOfName(context, { ...at, node }, depth);
+  if (node.type === T.Identifier) return typeSourcesOfName(context, { ...at, node }, depth);
   if (node.type !== T.MemberExpression) {
     return partsOf(node).flatMap((part) => (part ? { ...at, node: part } : []));
   }
@@ -112,7 +112,7 @@ function meaningsOf(context: FixContext, at: Declaration, depth: number): (Decla
   return owner ? fieldIn(context, { ...at, node: owner }, memberName(node), depth) : [];
 }
 
-function meaningsOfName(
+function typeSourcesOfName(
   context: FixContext,
   at: Declaration & { readonly node: TSESTree.Identifier },
   depth: number,

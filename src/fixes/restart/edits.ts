@@ -10,7 +10,7 @@ import { indentAt, isFirstOnLine, layoutOf, moved } from '../editing/layout.js';
 import { appended, innerIndent, prepended, statementListOf } from '../editing/statements.js';
 import type { Retry } from './retry.js';
 
-/** Undefined if the restart cannot stand directly before the resend, or if a comment would be lost. */
+/** The edits of a restart. Undefined if it cannot stand directly before the resend, or loses a comment. */
 export function restartEdits(source: Source, { begin, resend, handler, points }: Retry): Change | undefined {
   const { callee } = resend;
   // The producer is the text before `.send`. There is none to copy in `producer?.send`.
@@ -35,7 +35,7 @@ export function restartEdits(source: Source, { begin, resend, handler, points }:
   return source.getAllComments().every((comment) => isKept(comment, change)) ? change : undefined;
 }
 
-/** Undefined if the callback declares a result that an `async` function cannot have. */
+/** Makes a callback `async`. Undefined if it declares a result that an `async` function cannot have. */
 function madeAsync(callback: FunctionNode): Change | undefined {
   if (callback.async) return [];
   const type = callback.returnType?.typeAnnotation;

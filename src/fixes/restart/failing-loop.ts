@@ -42,7 +42,7 @@ class FailingLoop {
     this.#variables = new LoopVariables(context, retry);
   }
 
-  /** Undefined unless every path throws within the limit. */
+  /** The places from which a failure starts another attempt. Undefined unless all paths throw in the end. */
   restartPoints(): TSESTree.Node[] | undefined {
     const { loop, handler, afterFailure } = this.retry;
     const lastBlock = afterFailure.length > 0 ? loop.body : handler.body;
@@ -51,13 +51,13 @@ class FailingLoop {
 
     const start = [{ values: this.#variables.initial }];
     let paths = loop.type === T.DoWhileStatement ? start : this.#entering(start, 0);
-    for (let done = 1; paths?.length; done++) {
-      if (done > MAX_ATTEMPTS || paths.length > MAX_PATHS) return undefined;
+    for (let iterations = 1; paths?.length; iterations++) {
+      if (iterations > MAX_ATTEMPTS || paths.length > MAX_PATHS) return undefined;
       const repeating = this.#iterate(paths);
       if (!repeating) return undefined;
 
       for (const { exit } of repeating) points.add(exit ?? lastBlock);
-      paths = this.#entering(this.#evaluating(update, repeating), done);
+      paths = this.#entering(this.#evaluating(update, repeating), iterations);
     }
     return paths && points.size > 0 ? [...points] : undefined;
   }
@@ -79,14 +79,14 @@ class FailingLoop {
    * The paths that start another iteration. Undefined if only some do: the loop's condition then depends on
    * the error or on a deadline.
    */
-  #entering(paths: readonly Path[], done: number): Path[] | undefined {
+  #entering(paths: readonly Path[], iterations: number): Path[] | undefined {
     const { loop } = this.retry;
     let [staying, leaving] = this.#split('test' in loop ? loop.test : null, paths);
     // `for (const delay of [100, 200])` ends with its list.
     if ('right' in loop) {
       const length = lengthOf(this.context.sourceCode, loop.right);
       if (length === undefined) return undefined;
-      if (done >= length) [staying, leaving] = [[], staying];
+      if (iterations >= length) [staying, leaving] = [[], staying];
     }
     if (staying.length > 0 && leaving.length > 0) return undefined;
     if (!this.#throwAfterLoop(leaving)) return undefined;
@@ -157,7 +157,7 @@ class FailingLoop {
     return [matters ? { ...path, exit: node } : path];
   }
 
-  /** Any case may be taken. */
+  /** Runs a `switch`, assuming that any case may be taken. */
   #switch({ discriminant, cases }: TSESTree.SwitchStatement, path: Path): Path[] {
     const start = this.#evaluating(discriminant, [path]);
     // Each case falls through into the later ones. Without a `default`, a path may also skip them all.

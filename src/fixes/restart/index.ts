@@ -23,11 +23,12 @@ import { sendsSameRecords } from './same-records.js';
 
 const CURABLE: readonly Category[] = [...RETRIABLE_CATEGORIES, 'producer-abortable'];
 
-/** After any other error, the abort would fail or the new transaction would meet the same error. */
+/** Whether only curable errors are retried. After others, the abort or the new transaction would fail too. */
 function followsOnlyCurableErrors({ analysis, finding }: FixContext): boolean {
   const errors = analysis.retriedErrorsOf(finding.call);
   return (
     errors.length > 0 &&
+    // A 'local' error is raised by the client itself, and has no category in the taxonomy.
     errors.every(({ row }) => row !== 'local' && CURABLE.includes(categoryOf(row, 'send')))
   );
 }

@@ -47,7 +47,7 @@ export function hasJavaApi(context: FixContext, retry: Retry): boolean {
   );
 }
 
-/** False for `producer.release()`, `producer?.send(…)` and `producer.commitTransaction(5000)`. */
+/** Whether a call fits the Java API, unlike `release()`, `producer?.send(…)` or `commitTransaction(5000)`. */
 function isJavaCall(call: TSESTree.CallExpression): boolean {
   const name = calledMethod(call)?.name ?? '';
   if (!METHODS.includes(name) || isRenamedAbort(name)) return false;
@@ -70,7 +70,7 @@ function hasAbort(
   return allowsAbort(context, calledMethod(resend)?.receiver ?? producer);
 }
 
-/** The added calls would have the same type error as the begin, without its `@ts-expect-error`. */
+/** Whether the begin has a `@ts-expect-error`. The added calls would have its type error, unsuppressed. */
 const suppressesTypeError = (source: Source, begin: TSESTree.CallExpression): boolean =>
   source.getCommentsBefore(begin.parent).some(({ value }) => /@ts-(?:expect-error|ignore)/.test(value));
 
@@ -105,7 +105,7 @@ const isGetter = (source: Source, field: TSESTree.MemberExpression): boolean =>
       staticName(node.key, node.computed) === memberName(field),
   );
 
-/** A handler may shadow the producer's name, and a `function` callback has another `this`. */
+/** Whether the producer's name means the same at the restart. A `function` callback has another `this`. */
 function isVisibleAtRestart(source: Source, { producer, handler, points }: Retry): boolean {
   const base = baseOf(producer);
   if (base.type !== T.Identifier) return !isFunction(handler) || handler.type === T.ArrowFunctionExpression;

@@ -64,7 +64,7 @@ function commentsOf(source: Source, node: TSESTree.Node | undefined): string[] {
   return [...comments.map(({ value }) => value), ...commentsOf(source, node.parent)];
 }
 
-/** For a parameter, this leaves out what the comment says of the other parameters and of the result. */
+/** The comments on a node. For a parameter, without the tags of the other parameters and of the result. */
 function commentsAbout({ source, node }: Code): string[] {
   const isParameter =
     node.type === T.Identifier && isFunction(node.parent) && node.parent.params.includes(node);
@@ -78,7 +78,7 @@ function commentsAbout({ source, node }: Code): string[] {
   );
 }
 
-/** An inherited field gets its type from the base class, and a callback's parameter from the callee. */
+/** Whether a node is a subclass, whose fields may be inherited, or a parameter that a callee types. */
 const isTypedElsewhere = ({ node }: Code): boolean =>
   isClass(node)
     ? node.superClass !== null
@@ -109,7 +109,7 @@ function fileBehindCall(context: FixContext, { source, node }: Code): Source | u
  *
  * @param all - The comments in which a `@typedef` is looked up.
  */
-function allowAbort(possible: readonly string[], all: readonly string[]): boolean {
+function commentsAllowAbort(possible: readonly string[], all: readonly string[]): boolean {
   const typedefsNamedIn = (text: string): string[] =>
     all.filter((comment) => [...comment.matchAll(TYPEDEF_NAME)].some(([, name = '']) => text.includes(name)));
   const types = possible.filter((text) => JSDOC_TYPE.test(text.replace(TYPEDEF, '')));
@@ -129,9 +129,9 @@ export function jsDocAllowsAbort(context: FixContext, producer: TSESTree.Node): 
   const behindCalls = origins.flatMap((code) => fileBehindCall(context, code) ?? []);
   const files = new Set([...origins.map(({ source }) => source), ...behindCalls]);
   const comments = [...files].flatMap((source) => source.getAllComments().map(({ value }) => value));
-  if (!allowAbort(origins.flatMap(commentsAbout), comments)) return false;
+  if (!commentsAllowAbort(origins.flatMap(commentsAbout), comments)) return false;
 
   // If the producer's own comments need not have its type, any comment in these files may.
   const mayHaveOtherType = behindCalls.length > 0 || origins.some(isTypedElsewhere);
-  return !mayHaveOtherType || allowAbort(comments, comments);
+  return !mayHaveOtherType || commentsAllowAbort(comments, comments);
 }

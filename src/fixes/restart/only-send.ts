@@ -93,7 +93,7 @@ function mayUseProducer(context: FixContext, retry: Retry, node: TSESTree.Node):
   const references = [...aliasesOf(sourceCode, producer), ...holdersOf(context, producer, node)];
   return (
     references.some((reference) => contains(node, reference)) ||
-    reaches(context, node, (call) => isCallback(context, call) || passesProducer(context, producer, call))
+    reaches(context, node, (call) => callsParameter(context, call) || passesProducer(context, producer, call))
   );
 }
 
@@ -116,8 +116,8 @@ const passesProducer = (context: FixContext, producer: TSESTree.Node, call: TSES
   mayDo(context, call, 'unknown') &&
   nodesIn(context.sourceCode, call).some((node) => isSameReference(context.sourceCode, node, producer));
 
-/** A caller that passes `onRetry` or `hooks` may have the producer too. */
-function isCallback(context: FixContext, call: TSESTree.Node): boolean {
+/** Whether a call runs a parameter, such as `onRetry()` or `hooks.retry()`. That may have the producer. */
+function callsParameter(context: FixContext, call: TSESTree.Node): boolean {
   const { sourceCode } = context;
   if (call.type !== T.CallExpression || !mayDo(context, call, 'unknown')) return false;
   const base = baseOf(call.callee);
@@ -146,9 +146,9 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
 }
 
 /**
- * An overlapping call whose begin is refused would abort this transaction, and a third could begin its own.
- * The restart would then abort that one. Every begin in the file counts, since a parameter may hold this
- * producer.
+ * Whether any code in the file aborts after its begin has failed. If such a call overlaps with the retry, its
+ * begin is refused and it aborts this transaction. A third call could then begin its own, which the restart
+ * would abort. Every begin counts, since a parameter may hold this producer.
  */
 const abortsAfterFailedBegin = ({ analysis, sourceCode }: FixContext): boolean =>
   allNodesOf(sourceCode).some(

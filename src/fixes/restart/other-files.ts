@@ -52,6 +52,7 @@ export function safetyForOtherCode(context: FixContext, { producer, begin }: Ret
   const sources = [sourceCode, ...others].filter((source) => source !== undefined);
   if (sources.some((source) => callsRenamedAbort(source, lastNameOf(producer) ?? ''))) return OTHER_SHAPE;
 
+  // An object literal is the project's own producer too.
   const isLiteral =
     definitionOf(context, { source: sourceCode, node: producer }).node.type === T.ObjectExpression;
   if (isLiteral || sources.some(implementsBegin)) return OWN_PRODUCER;
@@ -89,7 +90,7 @@ function strayCallsIn(source: Source): TSESTree.Node[] {
   return nodes.filter((method) => {
     if (method.type !== T.MemberExpression || isWritten(method)) return false;
     const name = memberName(method) ?? '';
-    // After `publish(client)` or a begin, `client.rollback()` suggests that the client lacks Java's abort.
+    // `client.rollback()` counts if `client` may be a producer: it is passed to a call, or follows a begin.
     if (isRenamedAbort(name)) {
       return (
         argumentNames.includes(lastNameOf(method.object) ?? '') || beginsBefore(source, method).length > 0

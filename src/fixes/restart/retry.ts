@@ -29,6 +29,7 @@ export interface Retry {
   readonly points: readonly TSESTree.Node[];
 }
 
+/** The `producer` of `producer.send()`. A node that is no method call is returned itself. */
 export const receiverOf = (call: TSESTree.Node): TSESTree.Node =>
   unwrapped(calledMethod(call)?.receiver ?? call);
 
@@ -38,6 +39,7 @@ export function retryOf(context: FixContext): Retry | undefined {
     node !== undefined &&
     calledMethod(node)?.name === 'send' &&
     directOperationsAt(context, node).has('send');
+  // The restart is written with the Java client's methods, for a resend in a handler or by a loop.
   if (!profileOf(client).isJavaPort || (detail !== 'handler' && detail !== 'loop')) return undefined;
   if (!isSend(send) || !isSend(resend)) return undefined;
 

@@ -31,7 +31,7 @@ function initialiserOf(source: Source, name: TSESTree.Node): TSESTree.Node[] {
   return declarator?.type === T.VariableDeclarator && declarator.init ? [declarator.init] : [];
 }
 
-/** `[...messages]` is empty the second time if `messages` is an iterator, such as `map.values()`. */
+/** Whether a node copies a list. `[...messages]` is empty the second time if `messages` is an iterator. */
 const mayDrainIterator = (source: Source, node: TSESTree.Node): boolean =>
   (node.type === T.SpreadElement && node.parent.type !== T.ObjectExpression) ||
   (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Array.from');
@@ -66,6 +66,7 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
 
   // The variables of a helper that builds the record are new in each attempt.
   const isLocalToHelper = (node: TSESTree.Node): boolean => {
+    // A field has no declaration. It counts as local only if the helper holds the send itself.
     const declaration = variableOf(sourceCode, node)?.identifiers[0] ?? retry.send;
     return evaluated.some((part) => isFunction(part) && contains(part, declaration));
   };
@@ -113,7 +114,7 @@ function mayRunDuring(context: FixContext, { send, code }: Retry, reference: TSE
   return isShared && !followsBegin(context, reference);
 }
 
-/** `record.topic` and `${record.key}` give no access to the record. */
+/** Whether a use only reads a primitive, as `record.topic` and `${record.key}` do. */
 function isScalarRead(value: TSESTree.Node): boolean {
   const { parent } = value;
   if (parent?.type === T.TemplateLiteral) return parent.parent.type !== T.TaggedTemplateExpression;

@@ -44,6 +44,7 @@ const namesClient = perProject((folder, root): boolean => {
   );
 });
 
+/** Whether the project depends on one of those clients, or the file has its name as a string. */
 export const mayWrapOtherClient = ({ sourceCode, location: { file, root } }: FixContext): boolean =>
   namesClient(dirname(file), root) ||
   sourceCode.ast.tokens.some(

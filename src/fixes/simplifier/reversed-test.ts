@@ -9,13 +9,12 @@ import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import { isHandler } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
 import { globalPathOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { isResponse } from '../preconditions/after-abort.js';
-import { errorOf } from '../preconditions/handlers.js';
+import { caughtNameOf } from '../preconditions/handlers.js';
 import { originalNodeOf, enclosingOriginalOf, type Draft } from './draft.js';
 import { statementsOfCase } from './switches.js';
 
@@ -87,7 +86,7 @@ export function reversesTest(context: FixContext, draft: Draft): boolean {
     finding.rows.size > 0 &&
     analysis.retriedErrorsOf(finding.call).some(({ row }) => row === 'ProducerFencedException');
   if (!handler || retriesFatalErrors) return false;
-  const error = lastNameOf(errorOf(handler) ?? handler) ?? '';
+  const error = caughtNameOf(handler);
 
   // In an error-first callback, the other side of `if (error)` is the success.
   const failureSides: typeof sidesOf = (node) => {

@@ -39,7 +39,7 @@ export function breakagesOf(entryPoints: readonly EntryPoint[], toOld: ToOld): B
   return breakages;
 }
 
-const CARRIED_ON: readonly Fate[] = ['kept', 'returned'];
+const STILL_IN_USE: readonly Fate[] = ['kept', 'returned'];
 
 const failedCallOf = ({ at, operation }: Breakage): string => `${at ?? 'new'} ${operation}`;
 
@@ -62,7 +62,7 @@ export function safetyOfBreakages(before: readonly Breakage[], after: readonly B
     errorsWhere(after, isRecovered),
   ];
   const losesRecovery = (breakage: Breakage): boolean =>
-    CARRIED_ON.includes(breakage.fate) &&
+    STILL_IN_USE.includes(breakage.fate) &&
     breakage.rows.some((row) => wasRecovered(breakage, row) && !isStillRecovered(breakage, row));
   if (after.some(losesRecovery)) return LOSES_RECOVERY;
 
@@ -77,12 +77,12 @@ export function safetyOfBreakages(before: readonly Breakage[], after: readonly B
 }
 
 /**
- * Judges an added abort. An open transaction made the next call fail. After an abort that call succeeds, but
- * with the failed send's sequence numbers, so the broker may drop its records as duplicates.
+ * The tier for an added abort. Without it, the open transaction makes the next call fail. With it, that call
+ * succeeds, but with the failed send's sequence numbers, so the broker may drop its records as duplicates.
  */
 export function safetyOfNewAbort(before: readonly Breakage[], after: readonly Breakage[]): Applicability {
   const isReused = ({ operation, client, isAborted, fate }: Breakage): boolean =>
-    operation === 'send' && breaksOnFailedSend(client) && isAborted && CARRIED_ON.includes(fate);
+    operation === 'send' && breaksOnFailedSend(client) && isAborted && STILL_IN_USE.includes(fate);
   const wasReused = errorsWhere(before, isReused);
   const isNew = (breakage: Breakage): boolean => breakage.rows.some((row) => !wasReused(breakage, row));
   return after.filter(isReused).some(isNew) ? REUSES_AFTER_ABORT : SAFE;
@@ -91,7 +91,7 @@ export function safetyOfNewAbort(before: readonly Breakage[], after: readonly Br
 /** The offsets of the calls after whose error a broken producer stays in use, with no code to replace it. */
 export function unrecoveredCalls(breakages: readonly Breakage[]): number[] {
   const unrecovered = breakages.filter(
-    ({ fate, mayRecoverLater }) => CARRIED_ON.includes(fate) && !mayRecoverLater,
+    ({ fate, mayRecoverLater }) => STILL_IN_USE.includes(fate) && !mayRecoverLater,
   );
   return [...new Set(unrecovered.flatMap(({ at }) => at ?? []))];
 }

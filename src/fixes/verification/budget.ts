@@ -5,13 +5,14 @@ import { oncePer } from '../../support/memoize.js';
 import { failureOf, type Applicability } from '../applicability.js';
 import type { Context, Proposal } from '../candidate.js';
 import type { Option } from '../option.js';
-import { bareVerification, expectedCost, verify, type Verification } from './verify.js';
+import { verificationWithoutAnalysis, expectedCost, verify, type Verification } from './verify.js';
 
 /**
  * How many steps all rules together may spend on verifying suggestions in one file, besides parsing it
  * `FREE_PARSES` times. Later findings get suggestions once the earlier ones are fixed.
  */
 const MAX_SUGGESTION_STEPS = 30_000;
+/** The same limit for the fixes of the three main mistakes. */
 const MAX_REPAIR_STEPS = 100_000;
 const FREE_PARSES = 3;
 
@@ -33,7 +34,7 @@ export const isSafe = ({ applicability }: Pick<Verification, 'applicability'>): 
   applicability.tier === 'autofix';
 
 /** Whether the command line may apply a fix. */
-export const isApplied = ({ applicability: { tier } }: Pick<Verification, 'applicability'>): boolean =>
+export const isAppliedByCli = ({ applicability: { tier } }: Pick<Verification, 'applicability'>): boolean =>
   tier === 'autofix' || tier === 'unsafe';
 
 /** A text that is equal for proposals that make the same change for the same findings. */
@@ -44,10 +45,13 @@ export const isVerified = (proposal: Proposal, analysis: Analysis): boolean =>
   stateOf(analysis).verifications.has(identityOf(proposal));
 
 /**
- * If building a fix throws, the report is still made, without a fix. In the project's tests the exception is
- * rethrown.
+ * Runs `build`, or `onFailure` if that throws, so that the report is still made, without a fix. In the
+ * project's tests the exception is rethrown.
  */
-export function orElse<Result>(build: () => Result, onFailure: (reason: Applicability) => Result): Result {
+export function catchingFailure<Result>(
+  build: () => Result,
+  onFailure: (reason: Applicability) => Result,
+): Result {
   try {
     return build();
   } catch (error) {
@@ -82,12 +86,15 @@ export function verificationOf(
   const left = Math.min(allowed, analysis.budget.left - state.steps);
   if (left <= 0 || expectedCost(proposal, analysis, context.sourceCode) > left) return undefined;
 
-  const verification = orElse(() => verify(proposal, analysis, context), bareVerification);
+  const verification = catchingFailure(
+    () => verify(proposal, analysis, context),
+    verificationWithoutAnalysis,
+  );
   state.steps += verification.cost;
   if (isSuggested) state.suggestionSteps += verification.cost;
 
   // If suggestions pass together, the result counts for each. A failure does not tell which one caused it.
-  const holdsForEach = isSuggested && isApplied(verification) && verification.newKinds.size === 0;
+  const holdsForEach = isSuggested && isAppliedByCli(verification) && verification.newKinds.size === 0;
   const verified = holdsForEach ? batch : [proposal];
   for (const part of verified) state.verifications.set(identityOf(part), verification);
   return verification;

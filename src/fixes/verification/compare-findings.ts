@@ -30,10 +30,10 @@ export function compareFindings(
   for (const key of revealedMistakes(resolved, after, toOld)) now.delete(key);
 
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
-  // An outer handler that swallows already may now swallow the errors that an inner one rethrows.
+  // 'swallowed' is exempt: an outer handler that swallows may also get the errors that a fix rethrows.
   const hasMoreErrors = (key: string, { kind, rows }: Group): boolean =>
     kind !== 'swallowed' && [...rows].some((row) => !old.get(key)?.rows.has(row));
-  // A retry must not turn into a commit without its records, even if its last attempt led to one.
+  // Removing a resend must not lead to a commit after the failed send, even if the last attempt did so too.
   const commitsAfterFailure = ({ kind, call, deadTest }: Finding): boolean =>
     kind === 'resend' &&
     !deadTest &&
@@ -54,8 +54,8 @@ export function compareFindings(
 /** The keys of the findings that may look new after a change, although their mistakes were there before. */
 function revealedMistakes(resolved: readonly Finding[], after: Analysis, toOld: ToOld): string[] {
   // Once a dead test is corrected, its recovery runs, and the analysis sees that unknown errors skip it.
-  // Removing a retry or adding a rethrow can reveal that a broken producer was reused all along.
-  // `safetyOfBreakages` detects the case in which the fix itself keeps the producer.
+  // Any other fix, such as an added rethrow, can reveal that a broken producer was reused all along. If the
+  // fix itself keeps that producer, `safetyOfBreakages` detects it.
   const correctsTest = resolved.some(({ kind }) => kind === 'dead-test');
   const isRevealed = ({ kind, detail }: Finding): boolean =>
     correctsTest ? kind === 'swallowed' && detail === 'skipped' : kind === 'defunct-reuse';

@@ -39,9 +39,7 @@ function belongsToCaller({ node }: EntryPoint, { sources }: Analysis, source: So
   return isOfInstance && !someNode(source.ast, source.visitorKeys, createsInstance);
 }
 
-/**
- * Whether the changed file itself keeps a broken producer for later calls, while no report says so any more.
- */
+/** The tier by whether the changed file keeps a broken producer for later calls, with no report to say so. */
 export function safetyOfKeptProducer(
   resolved: readonly Finding[],
   after: Analysis,

@@ -30,8 +30,8 @@ export function mayNeedSecondAbort({ kind, client, deadTest, quoted = {} }: Find
   if (kind === 'abort-loop') return !deadTest && !breaksOnFailedEnd(client);
   if (kind !== 'abortable-test') return false;
 
-  // Contrary to KIP-1050, librdkafka can mark a refused abort as abortable. It never uses the name of Java's
-  // class.
+  // Contrary to KIP-1050, librdkafka can mark a refused abort as abortable. The test can then be true, unless
+  // it reads a flag that the client never sets, or compares with the name of a Java class.
   const { hasAbortableAbort, alwaysFalse } = profileOf(client).behaviour;
   return (
     hasAbortableAbort === true &&
@@ -59,11 +59,11 @@ function safetyWithoutSecondAbort({ kind, call }: Finding, outcomes: readonly Er
 
   // A second abort recovers from a timeout of the first. Without it, the program recovers only if it
   // replaces the producer.
-  const worse = outcomes.filter(({ fate }) =>
+  const unrecovered = outcomes.filter(({ fate }) =>
     kind === 'abort-loop' ? fate !== 'replaced' && fate !== 'discarded' : fate === 'kept',
   );
-  if (worse.some(({ fate }) => fate === 'exits')) return LOSES_RECOVERY;
-  return worse.length > 0 ? MAY_RESUME : SAFE;
+  if (unrecovered.some(({ fate }) => fate === 'exits')) return LOSES_RECOVERY;
+  return unrecovered.length > 0 ? MAY_RESUME : SAFE;
 }
 
 /** The tier by whether other code learns that a send has failed. */
@@ -115,6 +115,7 @@ export function safetyOfFailure(
   if (finding.deadTest) return SAFE;
   const local = safetyOfOutcomes(finding, outcomesOf(finding, after, toOld));
   if (hasReason(local, MAY_GO_UNREPORTED) && surfacesSecondFailure(finding, before)) return UNRESOLVED;
+  // These reasons concern what becomes of the producer, which a caller may take care of.
   if (!hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN)) return local;
 
   const outer = outcomesInCallers(finding, after, toOld);

@@ -21,9 +21,11 @@ function keptStretches(old: string, { segments, text }: ChangedText): Stretch[] 
   const stretches: Stretch[] = [];
   for (const { start, end, old: from } of segments) {
     if (text.slice(start, end).trim() === '') continue;
-    const last = stretches.at(-1)?.at(-1)?.range[1] ?? Infinity;
+    const last = stretches.at(-1)?.at(-1)?.range[1];
     // New text, or old text that has moved or has lost code before it, ends the stretch.
-    if (from === undefined || from < last || old.slice(last, from).trim() !== '') stretches.push([]);
+    const isAdjacent =
+      from !== undefined && last !== undefined && last <= from && old.slice(last, from).trim() === '';
+    if (!isAdjacent) stretches.push([]);
     if (from === undefined) continue;
     stretches.at(-1)?.push({ range: [from, from + end - start], shift: start - from });
   }
@@ -42,7 +44,7 @@ export function changesKeptCode(before: Source, after: Source, changed: ChangedT
     return next?.value === ';' || (continues && changed.oldOffset(next?.range[0] ?? end) === undefined);
   };
 
-  /** `await ` may go before a statement or `async ` before a function, but `await a + b` splits the sum. */
+  /** Whether new text extends a node at its start, as `async ` does. In `await a + b`, it splits the sum. */
   const isPrefixed = (node: TSESTree.Node, start: number): boolean => {
     const takesPrefix = isFunction(node) || !/Expression$|^Identifier$|Literal$/.test(node.type);
     const followsCode = /\S ?$/.test(after.text.slice(Math.max(0, start - 2), start));
@@ -80,8 +82,8 @@ const nodesByStart = oncePer((source: Source): ReadonlyMap<number, readonly TSES
 });
 
 /**
- * Verification leaves out the removal of unused declarations. That can only matter if the code after one can
- * continue the code before it, which a word or a brace cannot.
+ * Whether the kept code has the same syntax once the unused declarations are removed too, which verification
+ * leaves out. It can differ only if the code after one continues the code before it. A word or `}` cannot.
  */
 export function cleanUpKeepsSyntax(context: FixContext, change: Change, cleanUp: Change): boolean {
   const { sourceCode, parse } = context;

@@ -49,7 +49,7 @@ function endsAsBefore(context: FixContext, after: Analysis, toOld: ToOld): boole
     if (outer.some(({ client }) => !breaksOnFailedEnd(client))) return false;
   }
 
-  // The error of the second abort took the place of the first one's.
+  // With the retry, the function ended by the error of either abort, so both count.
   const before = analysis.entryPoints
     .flatMap(({ outcomes }) => outcomes)
     .filter(

@@ -13,7 +13,7 @@ import { isConsumerCallback } from '../preconditions/consumers.js';
 import { isSleep } from '../effects.js';
 import { NEVER_REUSED } from './recovery.js';
 
-/** The offsets, in the old text, of the code whose failure leads to a harmful redelivery. */
+/** The old offsets of the code whose failure causes a harmful redelivery. Undefined if new. */
 interface Redeliveries {
   /** The record goes to a producer that may drop it as a duplicate. */
   readonly lost: (number | undefined)[];
@@ -27,6 +27,7 @@ interface Redeliveries {
 const mayLoseRecord = ({ operation, client, fate }: ErrorOutcome): boolean =>
   operation === 'send' && breaksOnFailedSend(client) && !NEVER_REUSED.includes(fate);
 
+/** Whether a failed commit, which may have succeeded, is repeated by a new producer or a new process. */
 function mayDoubleOutput({ operation, fate }: ErrorOutcome, sendsOffsets: boolean): boolean {
   if (operation !== 'commit' || !NEVER_REUSED.includes(fate)) return false;
   // A restarted consumer resumes from the offsets of the transaction, if that has committed.
@@ -70,7 +71,7 @@ export function safetyOfRedeliveries(
     .filter(({ kind }) => kind === 'abort-after-commit')
     .flatMap(({ call, handler }) => [enclosingTry(call)?.block ?? call, handler?.parent ?? []].flat());
   const doubledBefore = before.doubled.filter(
-    (at = -1) => !blocks.some(({ range }) => range[0] <= at && at < range[1]),
+    (at) => at === undefined || !blocks.some(({ range }) => range[0] <= at && at < range[1]),
   );
   if (after.doubled.some((at) => !doubledBefore.includes(at))) return DOUBLES_RECORD;
   return safeIf(after.lost.every((at) => before.lost.includes(at)));

@@ -27,8 +27,10 @@ export interface VerificationScope {
 }
 
 /** Whether some findings may be new only because a skipped entry point has the code that excuses them. */
-export const maySilence = ({ skipped }: VerificationScope, newKinds: ReadonlySet<FindingKind>): boolean =>
-  skipped.size > 0 && [...newKinds].some((kind) => hasFixProperty(kind, 'can-be-silenced'));
+export const mayBeExcusedElsewhere = (
+  { skipped }: VerificationScope,
+  newKinds: ReadonlySet<FindingKind>,
+): boolean => skipped.size > 0 && [...newKinds].some((kind) => hasFixProperty(kind, 'can-be-silenced'));
 
 export const wholeFile = ({ entryPoints }: Analysis): VerificationScope => ({
   entryPoints,
@@ -62,7 +64,7 @@ const entryPointIndexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
 });
 
 /** The entry points that a change concerns. Undefined if it concerns the whole file. */
-export function concernedBy(
+export function entryPointsConcernedBy(
   { resolves, change }: Proposal,
   analysis: Analysis,
   source: Source,
@@ -100,12 +102,12 @@ export function concernedBy(
 }
 
 export function scopeOf(proposal: Proposal, analysis: Analysis, source: Source): VerificationScope {
-  const selected = concernedBy(proposal, analysis, source);
+  const selected = entryPointsConcernedBy(proposal, analysis, source);
   if (!selected) return wholeFile(analysis);
   const needed = new Set<Place>([...selected].flatMap(({ calls }) => [...calls]));
   const unneeded = [...entryPointIndexOf(analysis).running.keys()].filter((fn) => !needed.has(fn));
   const others = analysis.entryPoints.filter((entry) => !selected.has(entry)).map(({ node }) => node);
-  // Without its callers, a function that only the others execute would become an entry point.
+  // A function that only the other entry points execute is skipped too, or it would become an entry point.
   const skipped = [...others, ...unneeded].flatMap((fn) => fn?.range[0] ?? []);
   return { entryPoints: [...selected], skipped: new Set(skipped) };
 }

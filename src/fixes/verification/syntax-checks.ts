@@ -10,7 +10,9 @@ import { changesKeptCode } from './kept-syntax.js';
 
 /** Whether a statement is unreachable that is new or was reachable before. */
 const addsUnreachableCode = (before: Source, after: Source, changed: ChangedText): boolean =>
-  [...unreachableIn(after)].some((offset) => !unreachableIn(before).has(changed.oldOffset(offset) ?? -1));
+  [...unreachableIn(after)]
+    .map((offset) => changed.oldOffset(offset))
+    .some((old) => old === undefined || !unreachableIn(before).has(old));
 
 function statementsIn(node: TSESTree.Node): readonly TSESTree.Statement[] {
   if (node.type === T.BlockStatement) return node.body;
@@ -40,7 +42,8 @@ const movesComment = (before: Source, after: Source, changed: ChangedText): bool
     if (old === undefined || isFirstOnLine(after, comment.range[0])) return false;
     const [start, oldStart] = [lineStart(after, comment.range[0]), lineStart(before, old)];
     const isFromSameLine = (offset: number): boolean => {
-      const origin = changed.oldOffset(offset) ?? -1;
+      const origin = changed.oldOffset(offset);
+      if (origin === undefined) return false;
       return oldStart <= origin && origin < old && after.text.charAt(offset).trim() !== '';
     };
     return !Array.from({ length: comment.range[0] - start }, (_, at) => start + at).some(isFromSameLine);

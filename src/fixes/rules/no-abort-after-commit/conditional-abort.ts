@@ -37,7 +37,7 @@ import {
   statementsAfter,
   type StatementList,
 } from '../../editing/statements.js';
-import { isResponse, restAfter, safetyAfterCommit } from '../../preconditions/after-abort.js';
+import { isResponse, statementsAfterAbort, safetyAfterCommit } from '../../preconditions/after-abort.js';
 import { reaches } from '../../calls.js';
 import { doesOnly, LOG_LEVELS, mayDo, onlyRecords, PASSIVE } from '../../effects.js';
 import { isUnguarded } from '../../preconditions/handlers.js';
@@ -201,7 +201,7 @@ export function conditionalAbort(
 
   // In the unchanged code the abort throws after a failed commit, so the rest of the handler does not run.
   const endsHandler = handler && abort.mayThrow;
-  const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
+  const rest = [...new Set([abort.statement, finding.node].flatMap(statementsAfterAbort))];
   const ofWording = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : SAFE;
   const ofRest = endsHandler ? safetyOfRunning(context, handler, rest) : ofWording;
   // The rest of the handler must not follow a failed commit, so throw where the abort did.

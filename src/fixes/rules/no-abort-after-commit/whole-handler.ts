@@ -5,7 +5,7 @@
 import { ASSUMES_ABORT } from '../../applicability.js';
 import { limited, type Candidate, type FixContext } from '../../candidate.js';
 import { rethrown } from '../../editing/rethrow.js';
-import { restAfter } from '../../preconditions/after-abort.js';
+import { statementsAfterAbort } from '../../preconditions/after-abort.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { abortOnlyIf, handlerOf, lateAbortOf } from './conditional-abort.js';
 
@@ -23,7 +23,7 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
   if (!abort || (finding !== abortAfterCommit && finding !== swallowed)) return [];
 
   const { test, resumes } = abort.condition;
-  const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement));
+  const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, statementsAfterAbort(abort.statement));
   return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : abort.applicability).map(
     (rethrow) => ({
       ...rethrow,
