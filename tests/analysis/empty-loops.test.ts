@@ -99,6 +99,10 @@ it.each([
   'for (;;) { const page = await poll(); if (!page.rows.length) continue; await relay(page.rows); }',
   'while (rows.length > 0) { await relay(rows); rows = await poll(); }',
   'while ((rows = await poll()).length) await relay(rows);',
+  'if (!rows.length) return; await relay(toRecords(rows));',
+  'if (!rows.length) return; const sorted = _.sortBy(rows, byId); await relay(toRecords(sorted));',
+  'if (!rows.length) return; await relay(_.map(rows, toRecord));',
+  'if (!rows.length) return; await relay(rows.flatMap(toRecords));',
 ])('accepts an empty batch that the importer rules out with `%s`', (body) => {
   expect(rulesWithImporter(body)).toEqual([]);
 });
@@ -108,6 +112,9 @@ it.each([
   'if (isStopping) return; await relay(rows); console.log(rows.length);',
   'if (isVerbose) console.log(rows.length); await relay(rows);',
   'if (rows.length === 0) return; await relay(rows.filter(isValid));',
+  'if (rows.length === 0) return; await relay(filterValid(rows));',
+  'if (rows.length === 0) return; await relay(await pending(rows));',
+  'const urgent = urgentIn(rows); if (urgent.length > 0) await relay(restOf(rows));',
   'await relay([...rows]);',
   'await relay(rows); if (late.length > 0) await relay(late);',
   'if (rows.length > 0) await relay(rows); await relay(late);',
@@ -124,6 +131,14 @@ it.each([
   'do { rows = await poll(); await relay(rows); } while (rows.length > 0);',
   'for (const part of chunk(rows, 100)) await relay(await load(part));',
 ])('reports an empty batch that the importer passes with `%s`', (body) => {
+  expect(rulesWithImporter(body)).toEqual(['require-transaction-end']);
+});
+
+it.each([
+  'if (!rows.length) return; const all = []; for (const row of rows) all.push(toRecord(row)); await relay(all);',
+  'for (const group of Object.values(_.groupBy(rows, byTopic))) await relay(group);',
+  'if (rows.length + late.length > 0) await relay([...rows, ...late]);',
+])('knownFalse: a list that is built from the tested one is not traced: `%s`', (body) => {
   expect(rulesWithImporter(body)).toEqual(['require-transaction-end']);
 });
 

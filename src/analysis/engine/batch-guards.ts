@@ -13,7 +13,7 @@ import type { Block, IrFunction, IrModule, Operand } from '../ir/instructions.js
 import { calleeNameOf } from '../ir/uses.js';
 import { find, constantKeyOf, nodesOf, type Node } from '../project/references.js';
 import type { Project } from '../selection/project.js';
-import { batchOf, inputOf, isSameBatch, onlyValueOf, type Batch } from './batches.js';
+import { batchOf, convertedBatchesOf, inputOf, isSameBatch, onlyValueOf, type Batch } from './batches.js';
 import { isExit } from './calls/reached-code.js';
 
 const COMPARISONS: Readonly<Record<string, (left: number, right: number) => boolean>> = {
@@ -179,7 +179,10 @@ function isGuarded(call: Node, batch: Batch, fn: IrFunction): boolean {
   const argument = call.code.op === 'call' && call.sources.get(call.code.args[index]?.value);
   if (!argument) return false;
   const passed = batchOf(argument, keys);
-  return isNeverEmpty(passed) || isBehindTest(call, passed, reassignmentsOf(argument));
+  if (isNeverEmpty(passed)) return true;
+
+  const reassignments = reassignmentsOf(argument);
+  return [passed, ...convertedBatchesOf(passed)].some((tested) => isBehindTest(call, tested, reassignments));
 }
 
 const guardsOf = oncePer((project: Project) =>

@@ -1,6 +1,7 @@
 /* Traces a list back to where it comes from, through the steps that keep it empty or not. */
 import type { Call, Operand, Register, Variable } from '../ir/instructions.js';
 import { calleeNameOf } from '../ir/uses.js';
+import { looksLikeFilter } from '../name-guesses/records.js';
 import { find, constantKeyOf, nodesOf, type Node } from '../project/references.js';
 
 /** Where a list comes from. For `job.rows.map(toRecord)`, `root` is `job` and `keys` has `rows`. */
@@ -24,7 +25,9 @@ export function onlyValueOf(variable: Variable, { module }: Node): Node | undefi
 
 function inputOfCall(call: Call): Operand | undefined {
   if (KEEPING_FUNCTIONS.test(call.path.join('.'))) return call.args[0]?.value;
-  return call.isMethod && KEEPING_METHODS.test(calleeNameOf(call)) ? call.receiver : undefined;
+  if (!call.isMethod || !KEEPING_METHODS.test(calleeNameOf(call))) return undefined;
+  const isLodash = call.path.length === 2 && call.path[0] === '_';
+  return isLodash ? call.args[0]?.value : call.receiver;
 }
 
 /** The operand that is empty if the result of an instruction is. */
@@ -81,6 +84,22 @@ export function batchOf(node: Node, keys: readonly string[] = [], depth = 0): Ba
   const assignment = node.users.find(({ code }) => code.op === 'write')?.code;
   const isReassigned = assignment?.op === 'write' && assignment.variable.writeCount > 1;
   return isReassigned && 'code' in batch.root ? { root: assignment.variable, keys } : batch;
+}
+
+/**
+ * The lists that a batch was converted from: `rows` for `toRecords(rows)` and `rows.flatMap(split)`. Such a
+ * call may drop every element, but callers that test `rows` rely on it not doing so. That does not hold for a
+ * query such as `await findPending(tenants)`, or for a filter.
+ */
+export function convertedBatchesOf({ root, keys }: Batch): Batch[] {
+  if (!('code' in root) || root.code.op !== 'call' || keys.length > 0) return [];
+  const { code, sources } = root;
+  if (code.isAwaited || looksLikeFilter(calleeNameOf(code))) return [];
+
+  const input = sources.get(calleeNameOf(code) === 'flatMap' ? code.receiver : code.args[0]?.value);
+  if (!input) return [];
+  const converted = batchOf(input);
+  return [converted, ...convertedBatchesOf(converted)];
 }
 
 export function isSameBatch(a: Batch, b: Batch): boolean {

@@ -8,11 +8,11 @@ export const looksLikeProducer = (name: string): boolean =>
   /(?:producer|kafka(?:client|service)?)\d*$/i.test(name);
 
 /**
- * `new KafkaProducer()` and `createProducer()` create a producer, and `getProducer()` may return a shared one.
- * This changes only the advice.
+ * `new KafkaProducer()` and `createProducer()` create a producer. `new ProducerRecord()` does not, and
+ * `getProducer()` may return a shared one. This changes only the advice.
  */
 export const looksLikeProducerCreation = (callee: string, isNew: boolean): boolean =>
-  /producer/i.test(callee) && (isNew || /^(?:create|make|new|build)/.test(callee));
+  /producer\d*$/i.test(callee) && (isNew || /^(?:create|make|new|build)/.test(callee));
 
 /**
  * A `JmsProducer` and a `SqlConnection` are not Kafka's, but a `mysqlProducer` may be. This can remove

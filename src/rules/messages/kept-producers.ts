@@ -32,11 +32,10 @@ function reactionText({ reaction }: KeptProducer, folder: string | undefined): s
   return `, unless \`${code}\` (${file === undefined ? 'line ' : `${file}:`}${line}) leads to one`;
 }
 
-function recoveryOf({ client, createsProducer, calledBy }: KeptProducer): Advice {
-  const isInConsumer = calledBy === 'consumer';
+function recoveryOf(kept: KeptProducer): Advice {
+  const isInConsumer = kept.calledBy === 'consumer';
   return recoveryAfterAbort({
-    client,
-    createsProducer,
+    ...kept,
     isInConsumer,
     // The consumer's handler may be in another file, so it is not known which errors it catches.
     catchesBadRecords: isInConsumer,

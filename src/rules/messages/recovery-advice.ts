@@ -12,13 +12,14 @@
 import type { Finding } from '../../analysis/result.js';
 import { closeMethodOf } from '../../clients/derived-facts.js';
 import { profileOf } from '../../clients/index.js';
-import { advice, askingFor, EXIT, type Advice } from './remedies.js';
+import { advice, askingFor, EXIT, remediesOf, type Advice } from './remedies.js';
 
 /** What the choice of a remedy depends on. */
 export type Situation = Pick<
   Finding,
   | 'client'
-  | 'createsProducer'
+  | 'ownsProducer'
+  | 'hasUnreportedOverlap'
   | 'hasProducerPerCall'
   | 'producerOwner'
   | 'isInConsumer'
@@ -31,9 +32,6 @@ export type Situation = Pick<
  * programs cannot tell after a restart whether their last commit has succeeded.
  */
 export const RESTART_RISK = '(a restart may resend committed records)';
-
-/** An exit after a bad record would recur at each restart. */
-const CATCH_BAD_RECORDS = 'Catch parse and validation errors in their own `try`.';
 
 export const servesConsumer = ({ isInConsumer, startsConsumer }: Situation): boolean =>
   isInConsumer || startsConsumer;
@@ -48,9 +46,9 @@ export function keepsProducerAfterAbort(situation: Situation): boolean {
   return isSharedProducer && profileOf(client).isJavaPort === true;
 }
 
-/** What to do once the producer is broken, as a clause without a full stop. */
+/** What to do once the producer is broken, without the final full stop. */
 export function recoveryAction(situation: Situation): Advice {
-  const { client, createsProducer, hasProducerPerCall, producerOwner } = situation;
+  const { client, ownsProducer, hasProducerPerCall, producerOwner } = situation;
   const close = closeMethodOf(client);
 
   // A restart continues from the committed offsets, even after a commit in doubt.
@@ -62,19 +60,26 @@ export function recoveryAction(situation: Situation): Advice {
   if (hasProducerPerCall) return `${close} the producer, ignoring errors`;
 
   const replace = askingFor('recreate', 'replace the producer');
-  return createsProducer
+  const replacement = ownsProducer
     ? advice`${replace}: ${close} it, ignoring errors, and create a new one when the next transaction starts`
     : advice`${askingFor('exit', 'exit the process')}, or ${replace} in the code that creates it`;
+  if (!situation.hasUnreportedOverlap) return replacement;
+  return advice`${replacement}. ${askingFor('queue', 'Run the transactions one at a time')}`;
 }
 
 /** The start of the remedy, which says after which errors to act. */
 function errorsToRecoverFrom(situation: Situation): string {
-  if (keepsProducerAfterAbort(situation)) {
-    return 'Abort only after TransactionAbortableException. After any other error, or a failed abort,';
+  // An exit after a bad record would recur at each restart.
+  if (servesConsumer(situation) && situation.catchesBadRecords) {
+    return 'Catch parse and validation errors in their own `try`. After any other error, even from the begin or the abort,';
   }
-  return situation.catchesBadRecords
-    ? `${CATCH_BAD_RECORDS} After any other error, even from the begin or the abort,`
+
+  const errors = keepsProducerAfterAbort(situation)
+    ? 'Abort only after TransactionAbortableException. After any other error, or a failed abort,'
     : 'After any error, even from the begin or the abort,';
+  // Otherwise one malformed request would end the server.
+  const mayExit = remediesOf(recoveryAction(situation)).includes('exit');
+  return situation.catchesBadRecords && mayExit ? `Handle invalid input before the begin. ${errors}` : errors;
 }
 
 /** The whole remedy, in full sentences. */

@@ -99,9 +99,9 @@ export function checkUnknownCall(
 
   // In `this.producer.transaction()`, the package has created the producer, but the engine has lost it.
   const isBegin = name === 'transaction' || name === 'beginTransaction';
-  const createsProducer = (): boolean =>
+  const ownsProducer = (): boolean =>
     interpreter.project.moduleOf(site.at.file)?.main.names.has('transactionalId') === true;
-  if (isBegin && interpreter.project.isInstalled(site.at.file) && createsProducer()) {
+  if (isBegin && interpreter.project.isInstalled(site.at.file) && ownsProducer()) {
     if (mentionsProducer(code?.path.join() ?? '')) {
       interpreter.project.noteUnread(site.at.file, name);
     }

@@ -1,5 +1,5 @@
 /*
- * Tells whether a consumer's handler also catches the errors of a bad record:
+ * Tells whether the handler in a consumer or a route also catches the errors of a bad record or request:
  *
  *   try {
  *     await tx.send(toOutput(JSON.parse(message.value)));

@@ -83,6 +83,15 @@ describe.each([
   });
 });
 
+it.each(["process.send('restart');", 'this.health.isAlive = false;', 'error.retry();'])(
+  'knownFalse: a listener whose recovery is not seen: `%s`',
+  (body) => {
+    const watcher = decorated("'orders.failed'", "'signal'")(body);
+
+    expect(rulesWith("this.events.emit('orders.failed', error);", watcher)).toEqual(OPEN);
+  },
+);
+
 it('knownFalse: a subject behind the method of an injected class, which is not read', () => {
   const project = new TestProject({
     'events.ts': `import { Subject } from 'rxjs';

@@ -1,0 +1,110 @@
+/* Programs that the usual advice would make worse, if it is followed word for word. */
+import { describe, expect, it } from 'vitest';
+import { lint } from '../harness/lint.js';
+
+const ASK_OWNER = 'exit the process, or replace the producer in the code that creates it.';
+const ONE_AT_A_TIME = 'Run the transactions one at a time.';
+const HANDLE_INPUT = 'Handle invalid input before the begin.';
+
+function messageFor(rule: string, code: string): string | undefined {
+  return lint(code, 'program.js').find((report) => report.rule === rule)?.message;
+}
+
+const swallowedMessageFor = (code: string): string | undefined =>
+  messageFor('require-application-recoverable-path', code);
+
+const KAFKAJS = "import { Kafka } from 'kafkajs'; const kafka = new Kafka({ brokers: ['kafka:9092'] });";
+const CREATE = "kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 })";
+
+describe('a producer that other code keeps', () => {
+  const program = (declaration: string): string => `${KAFKAJS} import { Audit, createAudit } from 'audit';
+    ${declaration}
+    export async function publish(record) {
+      const tx = await producer.transaction();
+      try { await tx.send(record); await tx.commit(); } catch (error) { console.error(error); }
+    }`;
+  const messageWith = (declaration: string): string | undefined =>
+    lint(program(declaration), 'program.js').find(({ message }) => message.includes('replace'))?.message;
+
+  it.each([
+    `export const producer = ${CREATE};`,
+    `const producer = ${CREATE}; export { producer };`,
+    `const producer = ${CREATE}; export const audit = new Audit(producer);`,
+    `const producer = ${CREATE}; export const audit = createAudit({ producer });`,
+  ])('is not closed by its file alone: %s', (declaration) => {
+    expect(messageWith(declaration)).toContain(ASK_OWNER);
+  });
+
+  it('is replaced by its file if only its methods are called', () => {
+    expect(messageWith(`const producer = ${CREATE}; await producer.connect();`)).toContain('disconnect it');
+  });
+});
+
+it('does not take `new ProducerRecord()` for the creation of a shared producer', () => {
+  const code = `import { getProducer, ProducerRecord } from 'acme-kafka';
+    export async function publish(order) {
+      const producer = await getProducer();
+      await producer.beginTransaction();
+      try {
+        await producer.send(new ProducerRecord('orders', order));
+        await producer.commitTransaction();
+      } catch (error) { console.error(error); }
+    }`;
+
+  expect(swallowedMessageFor(code)).toContain(ASK_OWNER);
+});
+
+describe("a route with the Java client's API, whose overlapping requests no rule reports", () => {
+  const route = (call: string): string => `import express from 'express';
+    import { Mutex } from 'async-mutex';
+    import { KafkaProducer } from 'acme-kafka';
+    const producer = new KafkaProducer({ 'transactional.id': 'orders' });
+    const mutex = new Mutex();
+    async function publish(record) {
+      await producer.beginTransaction();
+      try {
+        await producer.send(record);
+        await producer.commitTransaction();
+      } catch (error) { await producer.abortTransaction(); throw error; }
+    }
+    express().post('/orders', async (request, response) => { await ${call}; response.sendStatus(202); });`;
+  const messageWith = (call: string): string | undefined => messageFor('no-abort-after-commit', route(call));
+
+  it('is told to run one transaction at a time, or it would close the producer under another request', () => {
+    expect(messageWith('publish(request.body)')).toContain(`next transaction starts. ${ONE_AT_A_TIME}`);
+  });
+
+  it('is not told so if it has a lock', () => {
+    expect(messageWith('mutex.runExclusive(() => publish(request.body))')).toMatch(/transaction starts\.$/);
+  });
+});
+
+describe('a route that validates its request inside the `try`', () => {
+  const messageWith = (declaration: string, validation: string): string | undefined =>
+    messageFor(
+      'no-abort-after-commit',
+      `${KAFKAJS} import express from 'express';
+      ${declaration} producer = ${CREATE};
+      express().post('/orders', async (request, response) => {
+        const tx = await producer.transaction();
+        try {
+          ${validation}
+          await tx.send({ topic: 'orders', messages: [{ value: request.body.id }] });
+          await tx.commit();
+        } catch { await tx.abort(); return response.sendStatus(400); }
+        response.sendStatus(202);
+      });`,
+    );
+  const VALIDATION = "if (!request.body.id) throw new Error('Missing id');";
+
+  it('is told to handle invalid input first, or a bad request would end the server', () => {
+    expect(messageWith('export const', VALIDATION)).toContain(`${HANDLE_INPUT} After any error,`);
+  });
+
+  it.each([
+    ['it is not told to exit', 'const', VALIDATION],
+    ['nothing in the `try` validates', 'export const', ''],
+  ])('is not told so if %s', (_, declaration, validation) => {
+    expect(messageWith(declaration, validation)).toMatch(/(?:called|own error)\. After any error,/);
+  });
+});
