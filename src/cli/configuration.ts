@@ -271,8 +271,9 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
     if (source !== undefined) sources.add(relativePath(source, cwd));
     const fileConfig = found ? fileConfigOf(found, settings, options.aliases) : undefined;
     if (!needsRules) return fileConfig;
-    if (!isTypeScript(file) || hasCustomParser(fileConfig))
+    if (!isTypeScript(file) || hasCustomParser(fileConfig)) {
       return hasRules(fileConfig) ? fileConfig : undefined;
+    }
     // ESLint has no parser for this TypeScript file, so `check` uses its own.
     const substitute = fileConfig ?? (await configAsJavaScript(file, await withDefaults()));
     return hasRules(substitute) ? withOwnParser(substitute) : undefined;

@@ -213,8 +213,9 @@ function rowText(row: Row, width: number, paint: Paint): string {
     item('the producer', producerText(row, operations, producerAfter));
   }
   out.push('');
-  for (const { id, label } of profiles)
+  for (const { id, label } of profiles) {
     out.push(paint('strong', label), ...clientLines(row, id, width, paint));
+  }
 
   const beforeKip = [...new Set(Object.values(row.before).filter((earlier) => earlier !== null))];
   if (beforeKip.length > 0 || row.comment !== null) out.push('');

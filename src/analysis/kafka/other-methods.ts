@@ -138,8 +138,9 @@ export class OtherMethods {
       return completeByCallback(interpreter, callback, [returning(state, result), ...failures], event);
     }
     if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];
-    if (method.returns !== undefined)
+    if (method.returns !== undefined) {
       return [returning(state, interpreter.values.settled(site, false, result))];
+    }
     // The term of an unknown call lets the promise reject, like that of any other library.
     const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };
     return [returning(state, interpreter.values.term('call', [], { site, shape }))];

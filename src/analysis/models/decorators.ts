@@ -10,7 +10,7 @@ import { isNullish, constantTextOf, type Closure, type Value } from '../domain/v
 import { allocate } from '../engine/collections.js';
 import { runForValues } from '../engine/entry-points/invoke.js';
 import { outerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
-import { isRelevant } from '../engine/calls/unknown-calls.js';
+import { isRelevant } from '../engine/calls/relevant-calls.js';
 
 /** The first result of calling a function. It is executed whatever its size. */
 function resultOf(

@@ -14,7 +14,7 @@ import { noteChoice } from '../engine/tables/look-ups.js';
 import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { hasWrites } from '../engine/calls/skipped-effects.js';
 import { isTable, noteRows } from '../engine/tables/tables.js';
-import { isRelevant } from '../engine/calls/unknown-calls.js';
+import { isRelevant } from '../engine/calls/relevant-calls.js';
 
 /**
  * The variants of an error for which a predicate accepts a row. Undefined if it may throw, or the error does

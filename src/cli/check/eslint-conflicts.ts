@@ -28,8 +28,9 @@ function differenceOf(
   hasSettings: boolean,
 ): string | undefined {
   const { name, severitiesIn, mayHaveSettings } = setUp;
-  if (changes.some(({ file }) => !severitiesIn(file)))
+  if (changes.some(({ file }) => !severitiesIn(file))) {
     return `${name} may choose other rules or settings than this run`;
+  }
   const raised = changes.find(
     ({ file, rule, before, after }) => after > before && severitiesIn(file)?.[rule] !== 'error',
   );

@@ -164,8 +164,9 @@ ${others}${note}
 function tagHtml({ reports }: TransactionTable): string {
   const count = reports.filter(isActive).length;
   if (count > 0) return `<span class="tag">${MARKS.wrong} ${counted(count, 'report')}</span>`;
-  if (reports.length > 0)
+  if (reports.length > 0) {
     return `<span class="place">${MARKS.suppressed} ${reports.length} suppressed</span>`;
+  }
   return `<span class="tag fine">${MARKS.right} no report</span>`;
 }
 

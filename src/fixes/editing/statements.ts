@@ -161,8 +161,9 @@ export function prepended(
   }
 
   const [at] = rangeWithComments(source, next);
-  if (isFirstOnLine(source, start))
+  if (isFirstOnLine(source, start)) {
     return [inserted(at, [...lines, ''].join(newline + indentAt(source, start)))];
+  }
   // On a shared line, the new statement needs a semicolon whatever the file's style.
   const joined = lines.map((line) => line.trim()).join(' ');
   return [inserted(at, /[;}]$/.test(joined) ? `${joined} ` : `${joined}; `)];

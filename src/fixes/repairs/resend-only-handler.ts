@@ -29,7 +29,8 @@ function onlyResendsAndLogs(context: FixContext, handler: TSESTree.CatchClause):
   // Another send, as to a dead-letter topic, is no resend.
   const sendsOtherRecord = (node: TSESTree.Node): boolean =>
     directOperationsAt(context, node).has('send') && !contains(finding.node, node);
-  const throwsOrReturnsValue = (exit: TSESTree.Node): boolean => 'argument' in exit && !!exit.argument;
+  const throwsOrReturnsValue = (exit: TSESTree.Node): boolean =>
+    (exit.type === T.ThrowStatement || exit.type === T.ReturnStatement) && exit.argument !== null;
   // If a loop around the handler does the resend, a send or commit in the handler is other work.
   const isLoopWithSend = contains(finding.node, handler) && mayDo(context, handler, 'send', 'commit');
   return (

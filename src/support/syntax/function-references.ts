@@ -46,8 +46,9 @@ export function declaredFunction(source: Source, expression: TSESTree.Node): Fun
 
   const variable = variableOf(source, node);
   const definition = variable?.defs.findLast((def) => def.node.type === T.FunctionDeclaration);
-  if (!variable || definition?.node.type !== T.FunctionDeclaration || isReassigned(variable))
+  if (!variable || definition?.node.type !== T.FunctionDeclaration || isReassigned(variable)) {
     return undefined;
+  }
   // The definition of a parameter has its function as the node too.
   return definition.node.id === definition.name ? definition.node : undefined;
 }

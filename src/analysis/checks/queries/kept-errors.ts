@@ -65,8 +65,9 @@ export class KeptErrors {
       // A function that is given an open transaction leaves the producer to its caller.
       if (exit.entry.isInTransaction || !lifetimes.mayRunAgain(exit, error)) return;
 
-      if (has(error, Status.ClosedOrReplaced) || !lifetimes.isFoundAgain(exit, error))
+      if (has(error, Status.ClosedOrReplaced) || !lifetimes.isFoundAgain(exit, error)) {
         this.#unconfirmed.add(error);
+      }
       this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
     },
     nextCall: ({ operation, producer, runner }, errors) => {

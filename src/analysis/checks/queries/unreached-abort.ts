@@ -32,8 +32,9 @@ export function hasSecondAbort(
   const calls = code.filter((instruction) => instruction.op === 'call');
   const callsToAbort = calls.filter((call) => abort.chain.some(({ at }) => at === call.at));
   const names = [...ABORTS, ...callsToAbort.flatMap(({ path }) => path.slice(-1))];
-  if (calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? '')))
+  if (calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? ''))) {
     return true;
+  }
 
   // A function between the handler and the test mentions an abort.
   const helpers = test.chain

@@ -25,7 +25,7 @@ import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import { Flag, hasFlag, libraryNameOf, type Term, type Value } from '../../domain/values.js';
-import { mayReact } from '../../engine/calls/unknown-calls.js';
+import { mayReact } from '../../engine/calls/relevant-calls.js';
 import type { Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/error-relations.js';

@@ -15,7 +15,8 @@ import { mayThrow, runAsync } from '../promises.js';
 import { registeredBy } from '../servers/registrations.js';
 import { functionsIn } from './reached-code.js';
 import { callbackInvocation } from './unknown-callbacks.js';
-import { escape, isRelevant, LOGGER } from './unknown-calls.js';
+import { isRelevant } from './relevant-calls.js';
+import { escape, LOGGER } from './unknown-calls.js';
 
 /**
  * Whether a function's result is awaited by its caller, or returned to one that awaits it. An entry point's

@@ -10,7 +10,7 @@ import type { Registered } from '../servers/registrations.js';
 import { unwrap } from '../servers/wrapped-handlers.js';
 import { publish } from '../shared-state.js';
 import { callbacksIn, forgetWrites } from './skipped-effects.js';
-import { isRelevant, mayReact } from './unknown-calls.js';
+import { isRelevant, mayReact } from './relevant-calls.js';
 
 /** A call of a callback with unknown arguments. `shape` is that of the first one, if it is known. */
 export function callbackInvocation(

@@ -24,7 +24,7 @@ import { afterErrorHandlers } from '../servers/error-handlers.js';
 import { initialState } from '../servers/middleware.js';
 import { callAgain } from './second-call.js';
 import { publish } from '../shared-state.js';
-import { isRelevant } from '../calls/unknown-calls.js';
+import { isRelevant } from '../calls/relevant-calls.js';
 import { cellOf, closureIn } from '../variables.js';
 import { hasUnknownBase, isPlatformHandler, isSupervised } from './workers.js';
 import type { Wiring } from './wiring.js';
@@ -266,8 +266,9 @@ export class EntryPoints {
       ![...found].some(
         (part) => this.#isOwnRelevantFunction(state, part) || this.#isRelevantClass(state, part),
       )
-    )
+    ) {
       return;
+    }
     publish(interpreter, state, [value]);
     this.#addFunctionsIn(state, value, registration);
   }
@@ -351,8 +352,9 @@ export class EntryPoints {
   #isRelevantClass(state: State, value: Value): boolean {
     if (value.kind !== 'closure' || value.fn.at.file !== this.module.file) return false;
     const prototype = state.get(value)?.fields.get('prototype');
-    if (!prototype)
+    if (!prototype) {
       return isConstructorFunction(value.fn, this.module) && this.#isOwnRelevantFunction(state, value);
+    }
     this.#addTemplates(state, value.fn, prototype);
     return [...reachable(this.interpreter.values, state, [prototype], 'data'), value].some((method) =>
       this.#isOwnRelevantFunction(state, method),

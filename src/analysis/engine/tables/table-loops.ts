@@ -16,7 +16,7 @@ import { isModelCode } from '../../project/project.js';
 import { MAX_UNROLLED, oversized, pairsOf } from '../collections.js';
 import { stackOf, type Frame, type Interpreter, type Position, type RowIteration } from '../interpreter.js';
 import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
-import { isRelevant } from '../calls/unknown-calls.js';
+import { isRelevant } from '../calls/relevant-calls.js';
 import { cellOf } from '../variables.js';
 
 /** What a long loop and those inside it may spend: a number of steps, and a share of those that are left. */

@@ -71,8 +71,9 @@ export function mayBeRepeated(use: CallUse, uses: readonly CallUse[], mayRecordF
   }
 
   // A loop or a callback may test the result before the next call.
-  if (!call.isDiscarded && later.some((other) => other === call || useOf(other)?.passes === true))
+  if (!call.isDiscarded && later.some((other) => other === call || useOf(other)?.passes === true)) {
     return true;
+  }
   // The callee may have recorded the failure for a later call of the same name.
   return mayRecordFailure && later.some((other) => useOf(other)?.name === name);
 }

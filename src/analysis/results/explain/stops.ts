@@ -136,8 +136,9 @@ export function recordStops(
     calledUnknown(callee, { state, site, code }, isWrapper) {
       unknownCalls.set(site, code?.path ?? []);
       if (isWrapper) {
-        for (const session of state.sessions.filter(isActive))
+        for (const session of state.sessions.filter(isActive)) {
           noteTransactionStop(session, site, 'runs-once');
+        }
       }
       if (callee === listenersOf(interpreter)) emits.add(site);
     },
@@ -154,8 +155,9 @@ export function recordStops(
       // An event is explained by its listener.
       if (kind !== 'passes-on' || emits.has(site)) return;
       for (const error of state.errors) {
-        if (error.bit & taint)
+        if (error.bit & taint) {
           noteStopOfAllOrigins(error, site, unknownCalls.has(site) ? 'passed' : 'reported');
+        }
       }
     },
     operation(event) {

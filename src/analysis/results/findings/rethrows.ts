@@ -66,5 +66,5 @@ export function isAbortUnguarded({ offender, origin }: CheckReport, nodes: Nodes
   if (abort?.parent?.type !== T.AwaitExpression || !handler || !contains(handler, abort)) return false;
   const guard = handlerOf(abort);
   if (guard && contains(handler, guard)) return false;
-  return reports.some(({ kind, site }) => kind === 'swallowed' && site === origin?.handler);
+  return reports.some(({ kind, site }) => kind === 'swallowed' && site === origin.handler);
 }

@@ -9,7 +9,7 @@ import type { Site } from '../../domain/sites.js';
 import { isFunction, libraryNameOf, nameIn, ownersOf, type Value } from '../../domain/values.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import { isCallResult } from '../../engine/promises.js';
-import { isRelevant } from '../../engine/calls/unknown-calls.js';
+import { isRelevant } from '../../engine/calls/relevant-calls.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { isCallersOutcome } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';

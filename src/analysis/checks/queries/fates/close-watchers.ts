@@ -14,7 +14,7 @@ import { isArgument } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/reactions.js';
 import { hasWrites } from '../../../engine/calls/skipped-effects.js';
-import { isRelevant } from '../../../engine/calls/unknown-calls.js';
+import { isRelevant } from '../../../engine/calls/relevant-calls.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
 import { useOfClientMember } from '../client-members.js';

@@ -17,7 +17,7 @@ import {
   STOPPED,
   STOPPED_BY_FAILURE,
 } from '../../../engine/entry-points/second-call.js';
-import { mayReact } from '../../../engine/calls/unknown-calls.js';
+import { mayReact } from '../../../engine/calls/relevant-calls.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { isRenewal, isRenewalByOwner } from '../../../kafka/transitions.js';
 import { isModelCode } from '../../../project/project.js';
@@ -159,16 +159,18 @@ export class ProducerUses {
 
   /** Notes an exit or a replacement, if the path's only error may be the refusal of a closed producer. */
   #noteRecoveryFromRefusal({ errors: [error, secondError] }: State): void {
-    if (error && !secondError && mayBeRefusal(error))
+    if (error && !secondError && mayBeRefusal(error)) {
       this.#recoveredFromRefusal.add(producerKeyOf(error.producer));
+    }
   }
 
   readonly #noteExit = (exit: Exit): void => {
     const { state, kind } = exit;
     const [firstError, second] = state.errors;
     if (kind === 'exit') this.#noteRecoveryFromRefusal(state);
-    if (firstError && !second && isGivingUp(exit, firstError))
+    if (firstError && !second && isGivingUp(exit, firstError)) {
       this.#add(state, firstError, 'completes', exit.site);
+    }
 
     const isStopped = kind === 'exit' || (state.marks & STOPPED) !== 0;
     for (const error of this.#errorsOf(state)) {

@@ -134,8 +134,9 @@ export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boole
   const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at) && !holdsWholeParameter;
 
   return sourcesOf(event, body).some((source) => {
-    if (source.kind === 'term' && source.op === 'await')
+    if (source.kind === 'term' && source.op === 'await') {
       return isLibraryRetry && isReadAnew(event, error, source);
+    }
     return recomputationsOf(interpreter).get(source) === true && isFetched(interpreter, source);
   });
 }
