@@ -1,6 +1,6 @@
 /*
- * The knowledge about built-ins and libraries, keyed by module and export. A model is a native, or JavaScript
- * that is analysed like the user's.
+ * The knowledge about built-ins and libraries, keyed by module and export. A model is either a native (a
+ * TypeScript function that computes a call's outcomes), or JavaScript that is analysed like the user's.
  */
 import { decorate } from '../engine/entry-points/attached.js';
 import type { Model, Models } from '../engine/interpreter.js';

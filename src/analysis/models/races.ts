@@ -40,14 +40,14 @@ export function noteTimer(
   }
 }
 
-/** The promise or value that a fulfilled promise has adopted. */
+/** The value inside fulfilled promises. If the result still has the kind `promise`, it is rejected. */
 function innermost(state: State, value: Value): Value {
   if (value.kind === 'promise') return value.isRejected ? value : innermost(state, value.value);
   const object = state.get(value);
   return object?.kind === 'deferred' && object.items[0] ? innermost(state, object.items[0]) : value;
 }
 
-/** Whether a promise is known to be fulfilled. One that comes from unknown code may instead always reject. */
+/** Whether a promise is known to be fulfilled. The result of unknown code is not: it may always reject. */
 function isFulfilled(state: State, promise: Value): boolean {
   const value = innermost(state, promise);
   if (value.kind === 'term') return promise.kind !== 'term' && value.op !== 'await' && !isCallResult(value);

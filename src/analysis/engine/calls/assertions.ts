@@ -15,7 +15,7 @@ const isAssertion = oncePer((fn: IrFunction): boolean => {
     ['branch', 'throw', 'call'].every((op) => codes.some((code) => code.op === op)) &&
     !codes.some(({ op }) => op === 'load' || op === 'store') &&
     instructionsOf([fn], 'call').every(({ isThrown }) => isThrown === true) &&
-    [...fn.captures].every(({ writers }) => writers.length === 0)
+    [...fn.captures].every(({ writers }) => writers.length === 0) // It reads no variable that changes.
   );
 });
 
@@ -31,7 +31,7 @@ export const isUnrelatedAssertion = (
 ): boolean =>
   state.errors.length > 0 &&
   code?.isDiscarded === true &&
-  args[0]?.kind === 'term' &&
+  args[0]?.kind === 'term' && // The condition is unknown.
   isAssertion(fn) &&
   !args.some((arg) => hasFlag(arg, Flag.Counter | Flag.Volatile)) &&
   !receivesTrackedValue(interpreter, { state, args });

@@ -18,6 +18,7 @@ export function codeKindOf(
   { frame, state, code }: Invocation,
 ): Frame['codeKind'] {
   if (fn.at.file === interpreter.project.linted.file) return 'linted';
+  // A model, and a function that is called inside a transaction, count as part of the linted file's code.
   if (!frame || frame.codeKind === 'linted') {
     return isModelCode(fn.at) || state.sessions.some(isActive) ? 'linted' : 'imported';
   }

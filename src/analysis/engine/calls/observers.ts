@@ -160,6 +160,7 @@ export class Observers {
     // `keys` leads to the emitter, and is empty for the emitter itself. An unknown key may be the one.
     const isReplaced = (constantKeyOf(code.key) ?? keys[0]) === (keys[0] ?? 'emit');
     const stored = this.#references.definitionOf(sources.get(code.from));
+    // With several keys, as for `app.bus.events`, the store sets an object on the way to the emitter.
     const storesEmitter = keys.length > 1 ? stored?.code.op === 'object' : stored === emitter;
     return isReplaced && !storesEmitter;
   }

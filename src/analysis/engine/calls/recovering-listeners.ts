@@ -74,7 +74,8 @@ const hasWaitingCaller = (name: string, { file }: IrModule, { root, parser }: An
 
 /**
  * The listener of `once(events, 'failed')`: the function that contains the call or, at the top level, the
- * callback of its `then()`. It is taken to recover if other code continues after it, or if it may throw.
+ * callback of its `then()`. It is taken to recover if other code continues after it, if it may throw, or if
+ * none of its code is found.
  */
 function waiterOf(call: Call, module: IrModule, scope: AnalysisScope): ListenerCode {
   const fn = module.functions.findLast(({ at }) => contains(at, call.at)) ?? module.main;

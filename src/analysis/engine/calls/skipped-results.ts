@@ -15,13 +15,14 @@ const MAX_DEPTH = 4;
 
 /**
  * Executes the call that a term represents, and returns its normal outcomes. There are none for a nested
- * function, because the term holds only a structural value of it.
+ * function, because the term holds only a description of it (see `structuralValueOf`), which cannot run.
  */
 export function resultsOfCall(interpreter: Interpreter, state: State, call: Term): Outcome[] {
   const [first, ...args] = call.args;
   // A term with a site only gives a result its identity. Its argument is the call itself (see `callUnknown`).
   if (call.site) return first?.kind === 'term' ? resultsOfCall(interpreter, state, first) : [];
   const callee = first && interpreter.force(state, first);
+  // Calling a generator does not run its body, and asking for a value must not begin or end a transaction.
   if (callee?.kind !== 'closure' || callee.fn.isGenerator || interpreter.project.isTransacting(callee.fn)) {
     return [];
   }
@@ -49,7 +50,7 @@ export const skippedResults = (interpreter: Interpreter, state: State, value: Va
  */
 function resultsOfInstance(interpreter: Interpreter, current: State, value: Value): Outcome[] {
   const member = nameIn(value, 'field') ?? nameIn(value, 'method');
-  // For `id.value` and `id.toString()`, the owner is `id`. In a template, it is the value itself.
+  // For `id.value`, `ownersOf` gives the value and then `id`. In a template, the value is itself the owner.
   const [, owner = value] = member === undefined ? [] : ownersOf(value);
   // Only the fields of an id are read. Any other may hold just a default, which `config.load()` replaces.
   if (nameIn(value, 'field') !== undefined && !/^(?:value|uuid)$/.test(member ?? '')) return [];
@@ -58,6 +59,7 @@ function resultsOfInstance(interpreter: Interpreter, current: State, value: Valu
 
   const state = current.fork();
   const key = interpreter.values.constant(member ?? 'toString');
+  // A field is the result itself. A method is called for its result, unless it may perform an operation.
   return runForValues(interpreter, () =>
     outcomesOf(state, load(interpreter, state, receiver, key, outermost(receiver.site))).flatMap((loaded) =>
       loaded.value.kind === 'closure' && !interpreter.project.isRelevant(loaded.value.fn)

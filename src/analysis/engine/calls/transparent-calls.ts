@@ -56,6 +56,7 @@ export function isTransparent(
 ): boolean {
   const { state, args, code, frame, isNew } = call;
   const [callback, other] = args.filter(isFunction);
+  // The call must get exactly one callback, which may perform an operation. A `new` never qualifies.
   if (!callback || other || !isRelevant(interpreter, callback) || !code || !frame || isNew) return false;
 
   const isOutcome = isCallersOutcome(code, frame.closure.fn);

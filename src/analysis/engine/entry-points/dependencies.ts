@@ -34,7 +34,7 @@ function partsOf(
   if (value.kind === 'bound') return unnamed([value.target, value.receiver, ...value.args]);
   if (value.kind === 'promise') return unnamed([value.value]);
   const object = state.get(value);
-  // Leaves out the variables of an outermost activation, such as a top level, whose site has no caller.
+  // Leaves out the variables of a top level or an entry point: the site of their function has no caller.
   const cells =
     value.kind === 'closure' && value.fn.depth > 1
       ? capturedCells(interpreter.values, value).filter(

@@ -71,7 +71,8 @@ export class EntryPoints {
   #withOwnSteps(run: () => void): void {
     const { interpreter, budget } = this;
     const { grant } = budget;
-    // A caller starts with few steps, and gets the reserve at a transaction. `- 1` keeps the reserve above 0.
+    // In a file that only calls a transaction, an entry point starts with few steps, and gets the reserve
+    // when it reaches a transaction. `grant - 1` keeps the reserve above 0 until then.
     const search = budget.callerGrant('search') + 2 * interpreter.coverage.current.instructionCount;
     interpreter.stepsLeft = budget.role === 'owner' ? grant : Math.min(grant - 1, search);
     interpreter.reserve = grant - interpreter.stepsLeft;
@@ -293,7 +294,7 @@ export class EntryPoints {
       visited.add(part);
 
       if (part.kind === 'promise') visit(part.value, undefined);
-      // A name is added once it is seen, so that an override hides the method of its base class.
+      // Each name is skipped after its first visit, so that an override hides the method of its base class.
       const skipped = new Set(['prototype', 'constructor']);
       for (let object = state.get(part); object; object = object.prototype && state.get(object.prototype)) {
         for (const item of object.items) visit(item, undefined);

@@ -11,8 +11,8 @@ export interface Result extends Outcome {
 }
 
 /**
- * Whether a value is an argument of an entry point, or is derived from one. If `entry` is given, only the
- * entry point that leads to that site counts.
+ * Whether a value is an argument of an entry point, or is read from one, like `req.body`. With `entry`,
+ * only the entry point that leads to that site counts.
  */
 export function isArgument(value: Value | undefined, entry?: Site): boolean {
   if (value?.kind !== 'term' || value.op === 'this') return false;

@@ -64,7 +64,7 @@ interface Start {
   readonly state: State;
   /** The errors that a next call is known to follow, and that can affect it. */
   readonly certainErrors: ErrorRecord[];
-  /** The certain errors, and those that would affect a next call if there were one. */
+  /** The `certainErrors`, and those that would affect a next call if there were one. */
   readonly errors: ErrorRecord[];
 }
 
@@ -132,7 +132,8 @@ function inheritedState(interpreter: Interpreter, { state: before, errors }: Sta
   const state = new State(interpreter.shared);
   state.replaceHeap(new Map(before.heap));
   clearSettledPromises(interpreter, state);
-  // It keeps the closed producers, and either those that were never connected or an ended shared transaction.
+  // Closed producers stay closed. After an error, those that were never connected stay so. Without an
+  // error, the call is made to see whether it reuses an ended transaction, so that one is kept.
   state.sessions = before.sessions.filter(
     (session) =>
       session.isClosed || (errors.length > 0 ? session.setup === 'new' : isSharedHandleEnded(session)),
@@ -160,7 +161,7 @@ export function callAgain(
   let optionalSteps = 0;
   for (const start of startsAfter(interpreter, entry, outcomes)) {
     const { certainErrors, errors } = start;
-    // Such a call may never happen, and serves only to find a recovery.
+    // Without `certainErrors`, the call may never happen, and serves only to find a recovery.
     const isOptional = certainErrors.length === 0 && errors.length > 0;
     if (isOptional && optionalSteps > MAX_OPTIONAL_STEPS) break;
 

@@ -34,7 +34,7 @@ function hookSiteOf(
   }
   // A library's function is a hook if the project has passed it, as in `bus.run(work, console.error)`.
   const call = projectCallOf(interpreter.project, site);
-  // Finds the package's function that the project has called, for its arguments.
+  // Walks up to the frame of the project's call, such as `bus.run(…)`, to search its arguments.
   let called = frame;
   while (called && called.site !== call) {
     called = called.parent;

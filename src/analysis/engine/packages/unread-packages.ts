@@ -209,7 +209,8 @@ export function checkedCall(interpreter: Interpreter, call: Invocation, execute:
     for (const { value } of results) noteUnknownExport(interpreter, value, { file: site.at.file, name: '' });
   }
 
-  // A client's `resource` without a site is its imported module, and not something that a call has created.
+  // In `const kafka = __toESM(require('kafkajs'))`, the result should still have the client's members.
+  // A `resource` without a site is such an imported module, and not something that a call has created.
   const getsClient = args.some(
     (arg) => arg.kind === 'term' && arg.op === 'resource' && !arg.site && shapeOf(arg)?.is === 'client',
   );

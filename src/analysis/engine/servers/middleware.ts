@@ -95,7 +95,7 @@ function stateAtNext(interpreter: Interpreter, middleware: Value, site: Site): S
   if (isNonBlocking(middleware) && !isFunction(unwrap(interpreter, middleware))) return state;
   const callee = resolverOf(interpreter)(middleware);
   if (!wrappersIn(interpreter, interpreter.force(state, middleware)).every(isNonBlocking)) return undefined;
-  // Neither can make the route's request wait.
+  // A router serves other routes, and an error handler only failed requests, so neither holds this one back.
   if (isRouter(callee) || isExpressErrorHandler(callee)) return state;
   if (callee.kind !== 'closure' || mayWaitForEnd(callee.fn)) return undefined;
 

@@ -16,7 +16,7 @@ import type { Frame, Interpreter } from '../interpreter.js';
  * `isOwnTest` says whether a test belongs to the classifier that supplies `value`.
  */
 function noteDefault(state: State, value: Value, site: Site, isOwnTest: (test: Site) => boolean): void {
-  // Only a known value in the user's code counts as a default.
+  // A default is a value such as `'abortable'` or an imported constant, and stands in the user's code.
   if (isNullish(value) || (value.kind === 'term' && !isImportedConstant(value)) || isModelCode(site.at)) {
     return;
   }

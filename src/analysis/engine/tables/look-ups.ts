@@ -39,6 +39,7 @@ export function isErrorKey(key: Value): boolean {
 /** Whether a key, converted to a string, is `name`. */
 export function isNamed(interpreter: Interpreter, key: Value, name: string): Value {
   const { values } = interpreter;
+  // In `TABLE[String(error.code)]`, the subject is `error.code`. `args[0]` is the receiver of the built-in.
   const subject = key.kind === 'term' && nameIn(key, 'built-in') === 'String' ? key.args[1] : key;
   // A field of an error is a word or a number, so it needs no conversion, unless the name is like `true`.
   // Comparing it directly also recognises the codes that the settings declare.
@@ -59,7 +60,7 @@ function propertiesOf(
   address: Value,
   enclosing: readonly Value[] = [],
 ): Map<string, Value> | undefined {
-  const table = enclosing.includes(address) ? undefined : state.get(address);
+  const table = enclosing.includes(address) ? undefined : state.get(address); // It may spread itself.
   if (table?.kind === 'list' && table.isExact) {
     return new Map(table.items.map((item, index) => [String(index), item]));
   }

@@ -25,8 +25,8 @@ const ALLOWANCE = { steps: 20_000, share: 1 / 3 };
 const STEPS_PER_ROW = 30;
 
 /**
- * Gives more steps to a wiring file, or to an entry point that has reached no transaction yet. Their own are
- * too few to build a long table as well.
+ * Gives more steps to a wiring file, or to an entry point that has reached no transaction yet. Both start
+ * with too few steps to build a long table as well.
  */
 function addSteps(interpreter: Interpreter, steps: number): void {
   if (interpreter.wiring) {
@@ -46,7 +46,7 @@ interface Plan extends Omit<RowIteration, 'key' | 'index'> {
   readonly mayBeCut: boolean;
 }
 
-/** The loops over tables in one activation of a function. */
+/** The loops over tables in one call of a function. */
 export class TableLoops {
   /** By loop and table. A loop with an index has one plan, under `undefined`. */
   readonly #plans = new Map<Loop, Map<Value | undefined, Plan | undefined>>();
@@ -89,6 +89,7 @@ export class TableLoops {
     if (!list || !isTable(state, list)) return undefined;
     const isSearch = holdsError(interpreter, state, position);
     const onlyComputes = this.#onlyComputes(loop);
+    // Only a loop that searches the table for an error, or that builds data, is run row by row.
     if (!isSearch && !onlyComputes) return undefined;
 
     noteRows(interpreter, list.items);
