@@ -17,8 +17,8 @@ export interface HeapObject {
   /** The elements of a list in order if it is exact; otherwise the values that its elements may have. */
   readonly items: readonly Value[];
   /**
-   * For a list: `items` are exactly its elements. For a `deferred`: its executor takes no `reject`, so that
-   * it can only be fulfilled.
+   * For a list: `items` are exactly its elements. For a `deferred`: it can only be fulfilled, because its
+   * executor takes no `reject` and has started no operation.
    */
   readonly isExact: boolean;
   /** It may have fields or elements that are not listed. For a `deferred`: its executor ran an operation. */

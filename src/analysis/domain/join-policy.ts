@@ -80,18 +80,19 @@ export const haveDisjointErrors = (a: State, b: State): boolean =>
 /** Whether two values rule a join out, as far as their kinds show. This is a quick test before the join. */
 export function areInConflict(pair: StatePair, a: Value | undefined, b: Value | undefined): boolean {
   if (a === b || !a || !b) return false;
-  if (a.kind === 'cursor' && b.kind === 'cursor') return a.index !== b.index;
+  if (a.kind === 'cursor' && b.kind === 'cursor') return a.index !== b.index; // different iterations
   // After `const isFinal = attempt === 3 || !canResume(error)`, the variable says which errors are retried.
   if (pair.loss === Loss.Constants && isBoolean(a) && isBoolean(b) && !haveSameFailures(pair.a, pair.b)) {
     return true;
   }
+  // No join forgets a function, and a precise join does not merge two known values, such as 0 and 3.
   return a.kind === 'closure' || (isPrecise(pair) && a.kind !== 'term' && b.kind !== 'term');
 }
 
 /** Whether a value of `state`, which is one of the pair, may be replaced with an unknown value. */
 export function canForget(pair: StatePair, value: Value, state: State): boolean {
   if (isPrecise(pair)) {
-    // A counter that only some errors increase may be what starts a recovery.
+    // After `if (isFenced(error)) failures++`, a later test of the counter may start a recovery.
     if (hasFlag(value, Flag.Counter) && haveDisjointErrors(pair.a, pair.b)) return false;
     // An imported constant, such as `Actions.Retry`, may record which error the path has.
     return isUnknown(value) && (!isImportedConstant(value) || haveSameFailures(pair.a, pair.b));

@@ -1,7 +1,10 @@
 /*
- * The places since a failure at which a path could have gone another way, on which the producer may be
- * recovered. They keep no states apart, and one is dropped where its sides meet again.
- * `checks/queries/fates/next-uses.ts` compares the paths through them.
+ * The branches that a path has taken since a failure, and whose other side may recover the producer:
+ *
+ *   if (built !== wanted) await replaceProducer();    // undecided, after a handler has run `wanted++`
+ *
+ * If the path that skips this call reuses the broken producer, checks/queries/fates/next-uses.ts looks for a
+ * recovery on the other side. Branches never prevent a join, which keeps only those that both paths took.
  */
 import type { Site } from './sites.js';
 
@@ -9,7 +12,7 @@ export interface RecoveryBranch {
   /**
    * - `test`: an undecided test of something that the failure wrote, as in `if (built !== wanted)`.
    * - `limit`: the side of such a test on which a count has reached a fixed limit, as in
-   *   `if (failures >= 5)`.
+   *   `if (failures >= 5)`. A recovery there comes too late: earlier calls get the broken producer.
    * - `handler`: a framework's error handler or a listener. Any path through it that recovers is enough.
    */
   readonly kind: 'test' | 'limit' | 'handler';

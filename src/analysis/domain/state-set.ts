@@ -18,7 +18,7 @@ import type { Site } from './sites.js';
 import type { State } from './state.js';
 import type { Values } from './values.js';
 
-/** How many states with one key are kept apart by their constants. */
+/** How many states with one key are kept apart by their constants. With 0, they are joined at once. */
 export interface Precision {
   readonly withTransactionOrError: number;
   readonly otherwise: number;
@@ -28,8 +28,8 @@ export interface Precision {
 const CROWDED_STATES = 4;
 
 /**
- * How many states with one key are kept apart by the classes of their errors, whatever the precision. A table
- * may have a row for each error.
+ * How many states with one key are kept apart because their errors have no variant in common, whatever the
+ * precision. A program's table of errors may have a row, and so a state, for each variant.
  */
 const MAX_ERROR_CLASSES = 96;
 
@@ -68,8 +68,7 @@ export class StateSet {
   /** What may be given up to keep a state from being added to `count` others with its key. */
   #lossFor({ hasTransactionOrError }: State, count: number): Loss {
     const precise = hasTransactionOrError ? this.precision.withTransactionOrError : this.precision.otherwise;
-    // A precision of zero asks for as few states as possible.
-    if (precise === 0) return Loss.Control;
+    if (precise === 0) return Loss.Control; // as few states as possible
     if (count < precise) return Loss.Unknowns;
     return count < CROWDED_STATES ? Loss.Constants : Loss.Control;
   }

@@ -15,7 +15,7 @@ export interface VariantTable {
   readonly masks: ReadonlyMap<Category, bigint>;
   /** Back-pressure, such as a full queue. Nothing was sent, so these variants are in no category. */
   readonly beforeSend: bigint;
-  /** The variants that belong to a row or are unknown, without the client's own state errors. */
+  /** All variants but the `local` ones: the client's own state errors, such as "not connected". */
   readonly raised: bigint;
   readonly all: bigint;
 }

@@ -14,9 +14,9 @@ export function noteLimit(
   state: State,
   fn: IrFunction,
 ): void {
-  // A limit in a wiring file is reported when that file is linted itself.
+  // A wiring file runs only to supply dependencies. Its limits are reported when it is linted itself.
   if (interpreter.wiring) return;
-  // An entry point keeps a reserve until it reaches a transaction that no other file has checked.
+  // A caller has steps in reserve until it reaches a transaction that no other file has checked.
   const isInCaller = interpreter.reserve > 0;
   const begins = fn.at.file === interpreter.project.linted.file && namesBegin(fn);
   addLimit(interpreter, {

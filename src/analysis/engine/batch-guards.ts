@@ -38,7 +38,7 @@ function operationIfEmpty(node: Node, batch: Batch): boolean | undefined {
   const { code, sources } = node;
   if (code.op !== 'prim') return undefined;
   const known = code.args.map((operand) => valueIfEmpty(sources.get(operand), batch));
-  if (known.every((value) => value === undefined)) return undefined;
+  if (known.every((value) => value === undefined)) return undefined; // no operand is about the batch
   if (code.operator === '!') return !known[0];
   // An unknown limit or index, as in `rows.length >= limit` and `index < rows.length`, counts as 1.
   const [left = NaN, right = NaN] = code.args.map((operand, index) =>
@@ -105,7 +105,7 @@ function isBehindTest(call: Node, batch: Batch, reassignments: readonly Node[]):
   const has = (block: Block, { code }: Node): boolean =>
     block.instructions.some((instruction) => instruction === code);
   const successorsOf = (block: Block): readonly Block[] => {
-    if (exits.some((exit) => has(block, exit))) return [];
+    if (exits.some((exit) => has(block, exit))) return []; // the process exits here
     const next = successorsIfEmpty(block, nodes, batch);
     return block.handler ? [...next, block.handler] : next;
   };
@@ -114,7 +114,7 @@ function isBehindTest(call: Node, batch: Batch, reassignments: readonly Node[]):
   // starts again at each such assignment.
   const starts = fn.blocks.flatMap((block, index) => {
     const assignment = reassignments.find((write) => has(block, write));
-    if (index === 0) return [block];
+    if (index === 0) return [block]; // the start of the function
     if (!assignment) return [];
     const followsCall = has(block, call) && nodes.indexOf(assignment) > nodes.indexOf(call);
     return followsCall ? successorsOf(block) : [block];
@@ -146,7 +146,7 @@ function batchOfLoop(done: Block, fn: IrFunction, module: IrModule): Batch | und
   return undefined;
 }
 
-/** The argument of `fn` that holds a batch, and the keys under which it does. */
+/** The argument of `fn` that holds a batch, and the keys under which it does. The index is -1 for none. */
 function parameterOf({ root, keys }: Batch, fn: IrFunction): { index: number; keys: readonly string[] } {
   if (!('code' in root)) return { index: fn.parameterNames.indexOf(root.name), keys };
   const { code } = root;

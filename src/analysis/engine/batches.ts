@@ -11,9 +11,9 @@ export interface Batch {
   readonly keys: readonly string[];
 }
 
-/** Their result is taken to be empty only if their receiver is. */
+/** The methods whose result is taken to be empty only if their receiver is. */
 const KEEPING_METHODS = /^(?:map|slice|splice|concat|sort|toSorted|reverse|toReversed|values|entries)$/;
-/** Their result is empty only if their first argument is. */
+/** The functions whose result is empty only if their first argument is. */
 const KEEPING_FUNCTIONS = /^(?:Array\.from|Object\.(?:keys|values|entries)|Promise\.all|Set|Map)$/;
 const MAX_DEPTH = 16;
 
@@ -26,7 +26,7 @@ export function onlyValueOf(variable: Variable, { module }: Node): Node | undefi
 function inputOfCall(call: Call): Operand | undefined {
   if (KEEPING_FUNCTIONS.test(call.path.join('.'))) return call.args[0]?.value;
   if (!call.isMethod || !KEEPING_METHODS.test(calleeNameOf(call))) return undefined;
-  const isLodash = call.path.length === 2 && call.path[0] === '_';
+  const isLodash = call.path.length === 2 && call.path[0] === '_'; // as in `_.map(rows, toRecord)`
   return isLodash ? call.args[0]?.value : call.receiver;
 }
 
@@ -88,8 +88,8 @@ export function batchOf(node: Node, keys: readonly string[] = [], depth = 0): Ba
 
 /**
  * The lists that a batch was converted from: `rows` for `toRecords(rows)` and `rows.flatMap(split)`. Such a
- * call may drop every element, but callers that test `rows` rely on it not doing so. That does not hold for a
- * query such as `await findPending(tenants)`, or for a filter.
+ * call could return an empty list, but a caller that tests `rows` is taken to know that it does not. A filter
+ * and an awaited query, such as `await findPending(tenants)`, are no conversions.
  */
 export function convertedBatchesOf({ root, keys }: Batch): Batch[] {
   if (!('code' in root) || root.code.op !== 'call' || keys.length > 0) return [];

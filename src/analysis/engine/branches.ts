@@ -48,8 +48,9 @@ const mayCountAttempts = (state: State, test: Value, { site, isInLoop }: Positio
  */
 function hasJoinedBound(test: Value | undefined): boolean {
   if (test?.kind !== 'term') return false;
-  if (test.op === '!') return hasJoinedBound(test.args[0]);
+  if (test.op === '!') return hasJoinedBound(test.args[0]); // `i <= n` is stored as `!(n < i)`
   return (
+    // On a joined value, `Flag.Local` says that one of the paths had a known value there.
     test.op === '<' &&
     test.args.some((arg) => isJoined(arg) && hasFlag(arg, Flag.Local) && !hasFlag(arg, Flag.Counter))
   );
@@ -73,7 +74,7 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
 
   const staying = staysIfTrue ? yes : no;
   if (hasJoinedBound(test)) doubtIteration(staying, site);
-  // After such a failure, further iterations would show nothing new, so only the exit is followed.
+  // An earlier iteration has failed, and nothing has awaited that yet. Further ones show nothing new.
   if (!staying.isEnteringLoop && hasIsolatedFailure(staying, site)) {
     return staysIfTrue ? [undefined, no] : [yes, undefined];
   }
@@ -206,7 +207,7 @@ export function branch(
   // For a test on an error, `host.split` has already recorded the doubts.
   if (isOnError) return [yes, no];
   if (!yes || !no) {
-    if (isAfterFailure(interpreter, state)) events.decided(state, [test]);
+    if (isAfterFailure(interpreter, state)) events.decided(state, [test]); // only one side is possible
     return [yes, no];
   }
 

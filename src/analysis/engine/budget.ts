@@ -42,7 +42,7 @@ export class Budget {
     return this.#total - this.spent;
   }
 
-  /** The steps that a caller's entry point gets to `search` for a transaction, or for a `checked` one. */
+  /** A caller's steps to `search` for a transaction, or to run one that is `checked` in its own file. */
   callerGrant(stage: 'search' | 'checked'): number {
     if (this.role === 'owner') return Infinity;
     const steps =

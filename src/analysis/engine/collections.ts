@@ -28,7 +28,7 @@ import { isSetUp } from './tables/tables.js';
  */
 const MAX_UNTRACKED_ITEMS = 24;
 
-/** Pushing an item that a list already has makes it inexact, except for a constant in a shorter list. */
+/** Pushing an item that a list has already makes it inexact. Below this length, a constant may repeat. */
 const MAX_WITH_REPEATS = 4;
 
 /** The longest list that a loop goes through one by one, unless it is a table. */
@@ -103,7 +103,7 @@ export function elementsOf(interpreter: Interpreter, state: State, source: Value
     const element = elementOf(interpreter, whole, object?.shape ?? shapeOf(source));
     return { items: [element], isExact: false, freshTerms: [element], structuralValue: whole };
   }
-  // An open list gets one unknown element, unless it has tracked items. Those then stand for all.
+  // An open list gets one unknown element. If it holds clients, functions or errors, those stand for all.
   const items =
     object.isOpen && !object.items.some(isKeptInJoin)
       ? [...object.items, elementOf(interpreter, source, object.shape)]
@@ -263,7 +263,7 @@ export function advance(
       ? [{ state: path, next: { item, iterator: interpreter.values.cursor(position + 1, source) } }]
       : [];
   };
-  markBounded(state);
+  markBounded(state); // the end of the list may end a retry
 
   const size = list ? sizeOf(interpreter, state, source, list) : interpreter.values.field(source, 'length');
   // Once the loop has been entered, the path knows that the size is not zero.
@@ -274,6 +274,7 @@ export function advance(
     state.marks = index < items.length ? state.marks | UNROLLING : state.marks & ~UNROLLING;
   }
   if (index < items.length) return stepTo(state, index);
+  // The loop ends if no other elements can exist, or if further iterations would show nothing new.
   if (isExact || items.length === 0 || hasIsolatedFailure(state, site, isModelCode(site.at))) {
     return [{ state }];
   }

@@ -75,7 +75,7 @@ function splitUndecided(interpreter: Interpreter, state: State, condition: Term,
 /** Splits a state into the paths on which a condition is truthy and falsy. One of them may be impossible. */
 export function assume(interpreter: Interpreter, state: State, condition: Value, site: Site): Split {
   if (condition.kind === 'constant') return condition.value ? [state, undefined] : [undefined, state];
-  if (isMissing(condition)) return [undefined, state];
+  if (isMissing(condition)) return [undefined, state]; // a name that the library lacks is `undefined`
   if (condition.kind !== 'term' || isTruthy(condition)) return [state, undefined];
 
   const [operand] = condition.args;

@@ -16,7 +16,7 @@ interface FirstStep {
   readonly by: Value;
 }
 
-/** The steps that can be undone, by key. After such a step, a counter has the key as its second argument. */
+/** The steps, such as `i--`, that the opposite step undoes. Their key is the counter's second argument. */
 const firstSteps = oncePer<Interpreter, [], Map<Value | undefined, FirstStep>>(() => new Map());
 
 /** Maps a shared value to the counter that a step made of it. `this.retries++ < 5` tests the old value. */
@@ -24,7 +24,7 @@ export const incrementedValuesOf = oncePer<Interpreter, [], Map<Value, Value>>((
 
 /**
  * Records a step that can be undone, and returns its key in a list; for other steps, an empty list. `n++` on
- * a constant can always be undone. Another first step can only on a path with a transaction or an error.
+ * a constant can always be undone. Any other first step needs a path with a transaction or an error.
  */
 function recordFirstStep(interpreter: Interpreter, state: State, { from, operator, by }: FirstStep): Value[] {
   const isIncrement = numberOf(from) !== undefined && operator === '+' && numberOf(by) === 1;
@@ -61,7 +61,7 @@ export function step(
   by: Value,
   site: Site,
 ): Value {
-  if (operator === '&' || operator === '|') return bitwise(interpreter, operator, from, by);
+  if (operator === '&' || operator === '|') return bitwise(interpreter, operator, from, by); // `flags |= 4`
   const { values } = interpreter;
   const first = from.kind === 'term' ? firstSteps(interpreter).get(from.args[1]) : undefined;
   const undoesFirstStep = first?.by === by && ['+-', '-+'].includes(first.operator + operator);

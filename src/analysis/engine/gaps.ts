@@ -32,7 +32,7 @@ export function gapsAt({ coverage, project }: Pick<Interpreter, 'coverage' | 'pr
   // Without such functions, as for the top level or another file, any entry point may lead there.
   const mayReach = (entry: IrFunction, calls: ReadonlySet<IrFunction>): boolean =>
     leading.length === 0 ||
-    entry === project.linted.main ||
+    entry === project.linted.main || // every entry point starts from the top level's state
     leading.some((fn) => fn === entry || calls.has(fn));
   const reaching = incomplete.filter(([entry, { calls }]) => mayReach(entry, calls));
   return new Set(reaching.flatMap(([, { gaps }]) => [...gaps]));

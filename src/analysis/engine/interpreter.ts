@@ -141,9 +141,7 @@ export function outerCall(
   return callAt(outermost(site), state, interpreter.values.undefined, args);
 }
 
-/**
- * A call that the engine or a model makes in the course of another. It has no instruction and no receiver.
- */
+/** A call that the engine or a model makes in the course of another, with no instruction or receiver. */
 export function innerCall(
   interpreter: Interpreter,
   call: Invocation,
@@ -361,9 +359,7 @@ export interface Models {
   find(name: string): Model | undefined;
   /** A constant table that a library exports. */
   dataOf(interpreter: Interpreter, name: string): Value | undefined;
-  /**
-   * Whether a location is in the model of a pattern matcher, whose callbacks are branches and not handlers.
-   */
+  /** Whether a location is in the model of a pattern matcher, whose callbacks are branches, not handlers. */
   isMatcher(at: Location): boolean;
   /**
    * How a framework calls the functions that one of its functions or decorators registers; undefined for any
@@ -394,9 +390,7 @@ export interface Models {
   exitsBeforeSettling(value: Value, file: string): boolean;
   /** The one instance that a container makes of a class, if it does. */
   singletonOf(interpreter: Interpreter, constructor: Closure): Value | undefined;
-  /**
-   * Makes the dependency injection containers create the services that the linted file defines or mentions.
-   */
+  /** Makes the injection containers create the services that the linted file defines or mentions. */
   resolveServices(interpreter: Interpreter): void;
   /** Whether an undeclared name is a built-in. */
   isGlobal(name: string): boolean;
@@ -451,7 +445,7 @@ export interface Interpreter {
   grantSteps(operation: OperationCall): void;
   /** True while code runs only to compute values. No operation fails and nothing is reported. */
   isValuesOnly: boolean;
-  /** Set while the wiring files run. */
+  /** Set while the wiring files run: those that pass dependencies or error handlers to the linted file. */
   wiring: Wiring | undefined;
   /**
    * Properties that a framework or a container adds to unknown values, by name. Each function returns the
@@ -470,9 +464,7 @@ export interface Interpreter {
   previous: readonly ErrorRecord[] | undefined;
   /** Whether the transaction that begins at this site has been checked in its own, imported file. */
   readonly hasContract: (begin: Site) => boolean;
-  /**
-   * Whether the run records the handling map. The map also needs the failed aborts of imported transactions.
-   */
+  /** Whether the run records the handling map, which also needs failed aborts of imported transactions. */
   readonly isMapping: boolean;
   call(callee: Value, call: Invocation): Outcome[];
   callMethod(key: Value, call: Invocation): Outcome[];

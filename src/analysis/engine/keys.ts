@@ -79,6 +79,7 @@ export function loadComputed(
   key: Value,
 ): Value | Outcome[] {
   const choices = object.kind === 'list' ? object.items : [...object.fields.values()];
+  // The path does not fork for constants, for many entries, or for a key such as `error.code`.
   const isSymbolic =
     choices.every(({ kind }) => kind === 'constant') || choices.length > MAX_DISPATCH || key.taint !== 0;
   if (isSymbolic || object.isOpen) {

@@ -34,7 +34,7 @@ import type { Frame, Interpreter, Position } from './interpreter.js';
 /** Data that is written over an object: all the fields of `spread`, or one field under `key`. */
 export type Overwrite = { readonly spread: Value } | { readonly key: Value };
 
-/** A template such as `x-${name}` cannot spell an arbitrary name. Nor can a counter or a symbol. */
+/** A template such as `x-${name}` is no arbitrary name. Nor is a counter, a symbol or an enum member. */
 const mayBeAnyName = (key: Value): boolean =>
   key.kind === 'term' &&
   key.op !== 'template' &&
@@ -68,7 +68,7 @@ function mayHaveField(
   const object = depth > 0 ? state.get(source) : undefined;
   return [...(object?.fields ?? [])].some(([field, value]) => {
     if (field.startsWith('[...')) return mayHaveField(interpreter, state, value, name, depth - 1);
-    // `[...1]` above is an unknown spread, and `[17]` an unknown key. Without its value, it may be any name.
+    // `[...1]` above holds an unknown spread. `[17]` has an unknown key: any name, unless `keys` knows more.
     const key = object?.keys?.get(field);
     return field === name || (key ? mayBeAnyName(key) : /^\[\d/.test(field));
   });
@@ -150,7 +150,7 @@ const isError = (state: State, { prototype }: HeapObject): boolean => {
   return base ? isError(state, base) : libraryNameOf(prototype)?.endsWith('Error.prototype') === true;
 };
 
-/** Whether the object at `site` is made after a begin, and follows a later operation or is returned. */
+/** Whether an object is made after a begin, and is returned or follows a send, commit or abort. */
 function isResultOfTransaction({ sessions, last }: State, site: Site, frame: Frame | undefined): boolean {
   if (!sessions.some(({ phase }) => phase !== 'unknown')) return false;
   const isAfterOperation = last !== undefined && !['init', 'begin'].includes(last.table.operation);
@@ -201,7 +201,7 @@ export function overrideFields(
   state.set(address, withOverrides(state.heap.get(address) ?? heapObject('patch'), overrides));
 }
 
-/** The field names of a shared object such as `DEFAULTS`, unless the path has an error. They are defaults. */
+/** The fields of a shared object such as `DEFAULTS`, which count as defaults. None after an error. */
 export const presetsIn = (state: State, source: Value): string[] =>
   state.errors.length === 0 ? [...(state.shared.get(source)?.fields.keys() ?? [])] : [];
 

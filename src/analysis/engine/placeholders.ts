@@ -35,13 +35,13 @@ function classOf({ fn, module }: Code): Node | undefined {
 
 /** Whether the class of `override` may inherit `method`. A base class from another file is not looked up. */
 function mayInherit(override: Code, method: IrFunction, project: Project): boolean {
-  const references = new References(project, false);
+  const references = new References(project, false); // `false`: within one file
   const visited = new Set<Node>();
   for (let subclass = classOf(override); subclass?.code.op === 'object' && !visited.has(subclass);) {
     visited.add(subclass);
     // The class's prototype is made from `Base.prototype`.
     const inherited = subclass.sources.get(subclass.code.prototype);
-    if (inherited?.code.op !== 'load') return false;
+    if (inherited?.code.op !== 'load') return false; // it has no `extends`
     const base = references.definitionOf(inherited.sources.get(inherited.code.object));
     // A package's class or a built-in one has no method of the project. Any other unresolved base may.
     if (base?.code.op === 'import' || base?.code.op === 'global') return false;

@@ -35,8 +35,8 @@ export function withoutImpossibleReturns(
   const shape = shapeOf(callee);
   const declared = shape?.is === 'function' ? shape.neverReturns : undefined;
   const neverReturns = callee.kind === 'closure' ? callee.fn.neverReturns : declared;
-  if (!neverReturns || code?.isOptional) return outcomes;
-  if (neverReturns === 'if-awaited' && !code?.isAwaited) return outcomes;
+  if (!neverReturns || code?.isOptional) return outcomes; // `fail?.()` may call nothing
+  if (neverReturns === 'if-awaited' && !code?.isAwaited) return outcomes; // `Promise<never>`
 
   return outcomes.flatMap((outcome) => {
     const { state, value, isThrow } = outcome;

@@ -37,15 +37,15 @@ export function noteSharedAssignment(
   site: Site,
 ): void {
   const key = `${address.id}.${field}`;
-  // Code that runs before any transaction, as in `restarting = restart()`, may have no operation that fails.
-  // Its slot is therefore not required to be cleared after a failure too.
+  // A slot counts as self-clearing only if a failing path clears it too. Before any transaction, as in
+  // `restarting = restart()`, there may be no failing path, so that is not required.
   const isSetUp = state.errors.length === 0 && !state.sessions.some(({ begin }) => begin);
   const slots = clearedSlots(interpreter);
   if (isNullish(value) && (state.isOnSuccessPath || isSetUp)) {
     slots.set(key, { ...slots.get(key), address, field, empty: value, site });
   }
   const slot = slots.get(key);
-  if (!slot) return;
+  if (!slot) return; // no path has cleared this location
   if (isNullish(value) && !state.isOnSuccessPath) slot.isClearedAfterFailure = true;
 
   // A promise clears the slot itself if the clearing assignment has run inside the call that returned it.

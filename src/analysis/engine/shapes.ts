@@ -26,6 +26,7 @@ const LISTS: ReadonlySet<string> = new Set([
   'Record',
   'AsyncGenerator',
 ]);
+/** The generic types that have the shape of their argument, as `Readonly<Producer>` has. */
 const TRANSPARENT: ReadonlySet<string> = new Set(['Readonly', 'Required', 'Partial', 'NonNullable']);
 
 /** A longer name of a library's member is not extended by further members or calls. */
@@ -166,6 +167,7 @@ function typeFromFile(
   }
   if (first === undefined) return undefined;
 
+  // Unless the type is found among declarations, its file is read only for a client or a logger.
   const found =
     interpreter.project.findDeclaredType(file, first) ??
     (interpreter.project.reachesClient(file, first) || looksLikeLoggerType(first)

@@ -25,7 +25,7 @@ function remainingMistakesOf(state: State): string | undefined {
   return `${hasFailedCommit(state)} ${has(first, Status.Caught)} ${isApplicationErrorInTransaction}`;
 }
 
-/** The states that have a trait which none before them has. */
+/** The states that have a trait (see traits.ts) which no earlier state in the list has. */
 export function pruned(
   interpreter: Interpreter,
   site: Site,

@@ -45,7 +45,7 @@ const MAX_CALLS = { needsNoRecovery: 4, afterCommit: 32, unrecovered: 32 };
 const isOverBudget = ({ steps, calls }: CallStatistics): boolean =>
   steps > COSTLY_STEPS.call && steps > CHEAP_CALL * calls;
 
-/** Whether a path is exempt from pruning. One whose producer may be broken is likeliest to show a mistake. */
+/** Whether a path is spared for now. One whose producer may be broken is likeliest to show a mistake. */
 const isProtected = (state: State, { calls }: CallStatistics): boolean =>
   !needsNoRecovery(state) && calls <= MAX_CALLS.unrecovered;
 
@@ -123,7 +123,7 @@ function canSkip(
   statistics: CallStatistics,
 ): boolean {
   const { pruning, project } = interpreter;
-  if (statistics.isNeeded) return false;
+  if (statistics.isNeeded) return false; // it has returned a client's value, or begun a transaction
   const isAffordable = statistics.calls > 0 && statistics.steps < COSTLY_STEPS.entryPoint;
   if (isAffordable && mayBuildRecords(interpreter, fn, call)) return false;
   if (isProtected(call.state, statistics)) return false;
@@ -151,7 +151,7 @@ function canDrop(interpreter: Interpreter, { state, args }: Invocation, statisti
   statistics.seen ??= new SeenTraits();
   const outlines = needsNoRecovery(state) ? [] : outlinesOf(interpreter, state, args);
   const hasNewTrait = statistics.seen.add(state, outlines);
-  if (!hasNewTrait) return true;
+  if (!hasNewTrait) return true; // a path like this one has made the call
 
   // At the last stage, a path that needs no recovery ends despite its new trait, after enough calls.
   if (!pruning.hasReached(Stage.Exhausted) || !needsNoRecovery(state)) return false;
@@ -164,7 +164,7 @@ function canDrop(interpreter: Interpreter, { state, args }: Invocation, statisti
 function skip(interpreter: Interpreter, closure: Closure, call: Invocation): Outcome[] {
   // The function may have connected a new producer, or replaced a closed one.
   if (interpreter.project.isRelevant(closure.fn)) call.state.sessions = [];
-  return callUnknown(interpreter, closure, call, false);
+  return callUnknown(interpreter, closure, call, false); // `false`: it affects only its arguments
 }
 
 /** Skips a call, or drops its path if that has errors. Reports that need all their paths are withheld. */
@@ -197,6 +197,7 @@ export function prunedCall(
   const { pruning } = interpreter;
   const { state, site, frame, rowIteration } = call;
   const isAtTopLevel = !frame || frame.closure.fn.kind === 'module';
+  // Calls at the top level, calls in a loop over a constant table, and constructors are never pruned.
   if (isAtTopLevel || rowIteration || closure.fn.kind === 'constructor') return execute();
 
   const statistics = pruning.statisticsOf(site, closure.fn);
@@ -206,6 +207,7 @@ export function prunedCall(
   // Read before the call, which changes the state.
   const { hasTransactionOrError } = state;
   const isInUnfailedTransaction = hasTransactionOrError && state.errors.length === 0;
+  // A second call does not give a function up, and nor does a transaction in which nothing has failed.
   if (pruning.hasGivenUp(closure.fn) && !isSecondCall && !isInUnfailedTransaction) {
     return giveUp(interpreter, closure, call);
   }
@@ -226,6 +228,7 @@ export function prunedCall(
     isOverBudget(statistics) &&
     outcomes.some((outcome) => hasNeededResult(interpreter, outcome, hasTransactionOrError));
 
+  // Remember an expensive function, so that `canSkip` can skip it from the start in later entry points.
   const isCostly =
     pruning.hasReached(Stage.Costly) &&
     pruning.steps - stepsBefore > Math.max(COSTLY_STEPS.entryPointPrunedEarly, CHEAP_CALL);

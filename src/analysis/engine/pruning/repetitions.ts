@@ -18,7 +18,7 @@ export class Repetition {
   readonly #seen = new SeenTraits();
   /** The states of the cheap iterations. Their traits are computed only if they are needed. */
   readonly #early: [State, Locals][] = [];
-  /** The kinds of iteration that have been followed by another one with failures. */
+  /** The ends of an iteration (see `previousEndOf`) after which calls have already been allowed to fail. */
   readonly #exploredAfter = new Set<'failure' | 'commit'>();
   /** The outlines of the constants with which the first iteration has started. */
   #firstConstants: readonly string[] | undefined;
@@ -74,7 +74,7 @@ export class Repetition {
     const isInPrunedLoop = state.isInPrunedLoop(site);
     const isCostly = spent >= COSTLY_STEPS.loop || pruning.costlyPlaces.has(site.at);
     if (!isCostly && !isInPrunedLoop) {
-      this.#early.push([state.fork(), locals]);
+      this.#early.push([state.fork(), locals]); // a cheap loop is not pruned
       return true;
     }
 

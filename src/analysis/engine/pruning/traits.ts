@@ -63,10 +63,10 @@ export function outlinesOf(interpreter: Interpreter, { heap }: State, locals: Lo
   return outlines;
 }
 
-/** Whether an outline is paired with each error origin. A counter's, which is zero or unknown, is not. */
+/** Whether an outline may be a flag's, to be paired with each error origin. Zero and unknown are not. */
 const isFlag = (outline: string): boolean => !outline.endsWith(':0') && !outline.endsWith(':?');
 
-/** In an open transaction, a local counter is paired too, because of `if (sent > 0) await tx.commit()`. */
+/** Matches `r3:0`. In an open transaction, every local is paired, for `if (sent > 0) await tx.commit()`. */
 const isLocal = (outline: string): boolean => outline.startsWith('r');
 
 /** Matches `r3:0` and `r3:=17`, where 17 is the id of a constant. */

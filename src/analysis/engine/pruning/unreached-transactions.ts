@@ -15,7 +15,7 @@ import type { Block, Instruction, IrFunction } from '../../ir/instructions.js';
 import { BEGIN_METHODS, CLIENT_METHODS } from '../../selection/relevance.js';
 import type { Interpreter } from '../interpreter.js';
 
-/** For how many steps resumed states escape pruning. There is a limit, as the call may be unreachable. */
+/** For how many steps resumed states escape pruning. The limit is for a begin that no path can reach. */
 const MAX_RESUMED_STEPS = 20_000;
 
 /** Whether an instruction begins a transaction, or calls a function of the project that may. */
