@@ -3,9 +3,7 @@ import { OPERATIONS } from '../taxonomy/index.js';
 import { variantsInAnyStyle } from './index.js';
 import type { ClientId, ErrorLayer } from './profile.js';
 
-/**
- * One form in which an error reaches a program: the error itself, its causes, and the errors inside of it.
- */
+/** One form in which an error reaches a program: the error itself, its causes, and the errors inside it. */
 export interface Appearance {
   /** The error first, then what its `.cause` chain holds. */
   readonly layers: readonly ErrorLayer[];

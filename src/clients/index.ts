@@ -64,9 +64,7 @@ export function resolveTypeName(client: ClientId, name: TypeName): { client: Cli
   return owner === undefined ? { client, name } : { client: owner.id, name: name.slice(colon + 1) };
 }
 
-/**
- * The type of that name, seen from a client's profile; one without members where the profile says nothing.
- */
+/** The type of that name in a client's profile. A type that the profile lacks has no members. */
 export function typeOf(client: ClientId, name: TypeName): ApiType {
   const resolved = resolveTypeName(client, name);
   return profileOf(resolved.client).types[resolved.name] ?? NOTHING_KNOWN;
@@ -114,7 +112,7 @@ export function foreignOperationOf(client: ClientId, type: TypeName, method: str
 
 /**
  * Misspellings of a camel-case name that add or drop a plural: `abortTransactions`,
- * `sendOffsetToTransaction`.
+ * `sendOffsetToTransaction`. The pattern drops the first `s` that ends a word of the name.
  */
 export function slipsOf(name: string): readonly string[] {
   if (!/[A-Z]/.test(name)) return [];

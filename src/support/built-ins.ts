@@ -5,7 +5,8 @@
 
 /**
  * The globals and modules whose functions do no I/O, and so cannot recover a producer. Some change an
- * argument, as `Object.assign` does.
+ * argument, as `Object.assign` does. The pattern matches the start of a name, so its look-ahead leaves out an
+ * error class that starts like a built-in, such as `JSONError`.
  */
 export const COMPUTING_BUILT_INS =
   /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;

@@ -37,6 +37,7 @@ function referenceOf(b: Builder, target: TSESTree.Node): Reference {
     get: () => b.load(object, key, node),
     set(value, isPrimitive) {
       const name = staticName(node.property, node.computed);
+      // Constructors and the top level only set a property up, so they do not count as its writers.
       if (name !== undefined && b.fn.kind !== 'constructor' && b.fn.kind !== 'module') {
         const writers = b.module.propertyWriters.get(name) ?? [];
         writers.push({ fn: b.fn, isPrimitive });
@@ -133,7 +134,7 @@ function lowerStep(
   const reference = referenceOf(b, target);
   const from = reference.get();
   const value = b.value({ op: 'step', from, operator, by: by(), at: b.at(node) });
-  reference.set(value, true);
+  reference.set(value, true); // `isPrimitive`: the result is a number or a string
   return { from, value };
 }
 

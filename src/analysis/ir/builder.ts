@@ -187,7 +187,8 @@ export class Builder {
   expression(node: TSESTree.Node, options?: FunctionOptions): Operand {
     const { targets } = this.module;
     // In `commit = promisify(p.commitTransaction)`, `commit` becomes an alias of each name on the right.
-    // Local variables are left out: what uses them is in the same function anyway.
+    // Local variables are left out: what uses them is in the same function anyway. `x = await f()` makes no
+    // alias either, because `x` holds a result and not `f` itself.
     const isAlias =
       options?.name !== undefined &&
       (this.fn.depth === 0 || !this.scope.variables.has(options.name)) &&
@@ -255,6 +256,7 @@ export class Builder {
     this.scope = outer;
   }
 
+  /** The variable of that name in the current scope. It is created if the scope has none yet. */
   declare(name: string): Variable {
     let variable = this.scope.variables.get(name);
     if (!variable) {
@@ -303,7 +305,7 @@ export class Builder {
 
   write(name: string, from: Operand, node: TSESTree.Node, isPrimitive = isConstant(from)): void {
     const variable = this.resolve(name);
-    if (!variable) return;
+    if (!variable) return; // assignments to globals are not tracked
     variable.writeCount++;
     if (variable.depth < this.fn.depth) variable.writers.push({ fn: this.fn, isPrimitive });
     this.emit({

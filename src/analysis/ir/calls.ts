@@ -32,7 +32,7 @@ export function requiredSpecifier(node: TSESTree.Node): string | undefined {
     return undefined;
   }
   const [argument] = node.arguments;
-  return argument && staticName(argument, true);
+  return argument && staticName(argument, true); // read as a computed key, so a variable gives no name
 }
 
 function skipIfNullish(b: Builder, value: Operand, node: TSESTree.Node, { skip }: Chain): void {
@@ -134,7 +134,7 @@ function lowerCall(b: Builder, node: CallNode, chain: Chain): Operand {
     isThrown: b.thrown === node,
     isOperand: b.operandDepth > 0 && !isAwaited,
   });
-  if (form === 'super') b.initialise?.(b);
+  if (form === 'super') b.initialise?.(b); // a subclass initialises its fields right after `super()`
   const typeArguments = form === 'new' ? typeArgumentsOf(node) : undefined;
   return typeArguments ? b.typed(result, { is: 'name', path, args: typeArguments }, node) : result;
 }

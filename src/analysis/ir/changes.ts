@@ -47,9 +47,7 @@ function isEmpty(operand: Operand, sources: Sources): boolean {
   return source?.op === 'list' && source.items.length === 0;
 }
 
-/**
- * The changes to each captured variable and each field name. Those of unknown targets are under undefined.
- */
+/** The changes to each captured variable and each field name. The key is undefined for an unknown target. */
 export const changesIn = oncePer(
   ({ functions }: IrModule): ReadonlyMap<Variable | string | undefined, readonly Change[]> => {
     const changes = new Map<Variable | string | undefined, Change[]>();

@@ -171,7 +171,7 @@ export function lowerVariables(
 
 /** `import Kafka = KafkaJS.Kafka` names a value, a type or both. */
 export function lowerImportAlias(b: Builder, node: TSESTree.TSImportEqualsDeclaration): void {
-  if (node.moduleReference.type === T.TSExternalModuleReference) return;
+  if (node.moduleReference.type === T.TSExternalModuleReference) return; // `hoist` records a `require`
   const path = pathOf(node.moduleReference);
   const [firstName = '', ...members] = path;
   const value = members.reduce(

@@ -88,6 +88,7 @@ function documentedType(
 
 function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[]): void {
   const parameters = parametersOf(node);
+  // All names are declared first, because a default value may refer to another parameter.
   for (const name of parameters.flatMap(boundNames)) b.declare(name);
   for (const parameter of parameters) {
     if (parameter.type !== T.RestElement) b.fn.parameters.push(b.register());
@@ -100,6 +101,8 @@ function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[
       documentedType(tags, pattern, position);
     b.fn.parameterNames.push(pattern.type === T.Identifier ? pattern.name : undefined);
     if (pattern.type === T.RestElement) b.fn.restIndex = position;
+    // `declare` returns the variable from above, whose type applies to every write. A pattern such as
+    // `{ producer }: Options` has no single variable, so `b.typed` puts the type on the argument instead.
     if (pattern.type === T.Identifier) b.declare(pattern.name).type = type;
     b.statement(() => {
       const value = b.fn.parameters[position] ?? REST;
@@ -121,7 +124,7 @@ export function hoistVariables(b: Builder, body: readonly TSESTree.Node[], owner
   if (names.length === 0) return;
   const initialised = new Set(body.flatMap(initialisedNames));
   for (const name of names) {
-    if (b.scope.variables.has(name)) continue;
+    if (b.scope.variables.has(name)) continue; // a parameter, or an earlier `var`
     b.declare(name);
     if (!initialised.has(name)) b.write(name, UNDEFINED, owner);
   }

@@ -58,6 +58,7 @@ export function exportedType(
   if (module.records?.includes(name)) return RECORD;
   const type = entryOf(module.types, name);
   const shape = type === undefined ? undefined : clientShape(client, type);
+  // A value that is declared as `tx: Transaction` is taken to be in an open transaction.
   return shape?.is === 'client' && path.at(-1) === 'Transaction'
     ? { ...shape, isInTransaction: true }
     : shape;
@@ -128,7 +129,7 @@ export function memberValue(values: Values, state: State, object: Term, name: st
   const member = entryOf(type.members, name);
   if (!member) {
     if (type.absent?.includes(name)) return values.term('absent', [values.constant(name)]);
-    if (name === 'default' && type.kind === 'namespace') return object;
+    if (name === 'default' && type.kind === 'namespace') return object; // `import kafka from 'kafkajs'`
     return promisifiedMember(values, state, object, name);
   }
   if (member.is !== 'value') {

@@ -20,7 +20,7 @@ const takesData = ({ style, operation }: ClientCall['method']): boolean =>
 /** Whether an operation's last argument may be a callback of unknown origin, as in `commit(done)`. */
 function mayBeCallback(last: Value, method: ClientCall['method'], argumentCount: number): boolean {
   if (last.kind !== 'term' || method.operation === undefined) return false;
-  if (argumentCount <= (method.callbackIndex ?? 0)) return false;
+  if (argumentCount <= (method.callbackIndex ?? 0)) return false; // only data stands at that position
   if (argumentCount === 1 && takesData(method)) return false;
   return last.shape?.is !== 'client' && last.shape?.is !== 'record';
 }
@@ -81,6 +81,7 @@ export function resultOf(
   }
   if (kindOf(receiver) === 'context') return partOf(values, receiver, shape);
   if (shape.is === 'client') {
+    // Each call that returns a source of items, such as a stream of records, gives other items.
     const hasItems = typeOf(shape.client, shape.type).items !== undefined;
     return values.term('resource', [], { site, shape, isFresh: hasItems });
   }

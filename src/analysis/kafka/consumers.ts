@@ -52,13 +52,11 @@ export function isConsuming({ interpreter, client, operation, invocation }: Oper
   );
 }
 
-/**
- * Notes that a consumer is paused. That holds back the next record, but does not end a loop that retries this
- * one.
- */
+/** Notes that a consumer is paused. That holds back the next record, but not a loop that retries this one. */
 export function markPaused(interpreter: Interpreter, call: Invocation): void {
   const { errors, hasCaught } = call.state;
   // A pause after an error that is not tracked, such as "not due yet", is no reaction to a failure of Kafka.
+  // In a second call, the failure of Kafka is in `previous` and not in `errors`.
   const followsUntrackedError = hasCaught && errors.length === 0 && !interpreter.previous;
   if (!followsUntrackedError) markStopped(interpreter, call);
 }

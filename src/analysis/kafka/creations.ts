@@ -72,7 +72,7 @@ export class Creations {
     if (this.hasId(producer) !== false) this.interpreter.host.transactionalUses++;
 
     const previous = state.sessionOf(producer);
-    // Nothing more is to be learned from the producers that it replaces.
+    // The new producer takes the place of the closed ones, so their sessions are dropped.
     state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
     state.putSession({
       ...newSession(client, producer, producer),
@@ -102,7 +102,7 @@ export class Creations {
     if (kindOf(created) === 'consumer') this.observer.createdConsumer(creation);
     // With a `path`, the object owns a producer, as NestJS's `ClientKafka` does.
     if (path) this.#create(creation, partOf(values, created, clientShape(client, 'producer')));
-    else if (operation) this.#create(creation, created);
+    else if (operation) this.#create(creation, created); // `new Producer(…)` has the operation `create`
     return [returning(state, created)];
   }
 

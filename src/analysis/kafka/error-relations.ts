@@ -77,7 +77,7 @@ export const isNextIteration = ({ loop, origins }: ErrorRecord, site: Site): boo
 const isRecursiveTransaction = ({ origins }: ErrorRecord, { session }: OperationEvent): boolean =>
   origins.some(({ begin }) => begin && session.begin && isRecursion(begin, session.begin));
 
-/** Whether a failed begin can be repeated. kafkajs's asks for a producer id until it has one. */
+/** Whether a failed begin can be repeated. In kafkajs, `transaction()` asks again for a producer id. */
 export function canRetryBegin(client: ClientId): boolean {
   const { initialisedBy, ongoingAfterFailedBegin } = profileOf(client).behaviour;
   return initialisedBy === 'begin' && !ongoingAfterFailedBegin;
@@ -101,8 +101,8 @@ function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
     }
     return isBeginRepeated(error, site, sends) && !isNextTick(event.interpreter, error, site);
   }
-  if (operation === 'init') return true;
-  if (operation !== 'send' || has(error, Status.Restarted)) return false;
+  if (operation === 'init') return true; // an init has no records that could differ
+  if (operation !== 'send' || has(error, Status.Restarted)) return false; // `relationOf` decides these
   return error.origins.some((origin) => compareInTransaction(event, error, origin) === 'same');
 }
 
@@ -112,7 +112,8 @@ function purposeOf(error: ErrorRecord, event: OperationEvent): Relation {
   // A transaction without a send is judged at its commit. `Reused` marks an error that was judged before.
   const isFirstSend = operation === 'send' || (operation === 'commit' && session.payloads.length === 0);
   if (has(error, Status.Reused) || !isFirstSend) return 'unrelated';
-  // A send that also follows a success is no retry, unless a loop or recursion has led back to it.
+  // A send that also follows a success is no retry, unless a loop or recursion has led back to it. Even then,
+  // it is no retry if it is periodic, like a heartbeat.
   if ((isOnSuccessPath && !isNextIteration(error, site)) || isPeriodicSend(error, event)) return 'other-work';
   const isDifferent = error.origins.every(
     (origin) => compareTransactions(event, error, origin) === 'different',
@@ -131,7 +132,7 @@ export function relationOf(error: ErrorRecord, event: OperationEvent): Relation 
 
   const isOutsideTransaction = operation === 'begin' || operation === 'init' || operation === 'close';
   if (!isSameProducer || isOutsideTransaction) return 'unrelated';
-  // A send of the same records was recognised above, so this one has others.
+  // A second commit, abort or `sendOffsets` is a retry. A send of the same records was recognised above.
   return isSameOperation && operation !== 'send' ? 'retry' : 'continuation';
 }
 

@@ -37,11 +37,13 @@ export function callForeignMethod(
   const operation = intendedOperationOf(receiver, shape, name);
   const producer = producerOf(interpreter.values, receiver);
   const session = call.state.sessionOf(producer);
-  // All methods of a transaction are known, unless a wrapper has made it or unknown code has received it.
+  // All methods of a transaction are known if the client itself has made its producer (a `resource`), and no
+  // unknown code has received it. A wrapper may add methods.
   const areMethodsKnown =
     kindOf(receiver) === 'transaction' &&
     nameIn(producer, 'resource') !== undefined &&
     session?.isEscaped === false;
+  // The key must be a plain name: not a computed one, nor one that every object has, such as `toString`.
   const isInvented =
     areMethodsKnown && /^\w+$/.test(fieldNameOf(callee) ?? '') && !(name in Object.prototype);
   if (operation === undefined && !isInvented) return undefined;
@@ -53,6 +55,7 @@ export function callForeignMethod(
   );
   // The state of the transaction is unknown after such a call.
   if (session) call.state.putSession({ ...session, isEscaped: true });
+  // Without the begin there is no transaction, so further reports would only be consequences of this one.
   if (operation === 'begin') return endPath(interpreter, call, 'refused');
-  return callUnknown(interpreter, callee, call, true);
+  return callUnknown(interpreter, callee, call, true); // `isOpaque`: the method may do anything
 }

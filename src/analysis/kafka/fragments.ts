@@ -46,6 +46,7 @@ export function endsLikeKafka(interpreter: Interpreter, call: WrittenCall, recei
   const { module, fn, code } = call;
   const method = code.path.at(-1) ?? '';
   const words = originWordsOf(call, receiver);
+  // Arguments, a `rollback()` in the file or the name of another system suggest that it is not Kafka's.
   if (code.args.length > 0 || rollsBack(module) || words.some(looksLikeOtherSystem)) return false;
   if (!method.endsWith('Transaction')) {
     // `request.abort()` is not awaited, and no client's transaction has a `begin()`.

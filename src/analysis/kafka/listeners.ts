@@ -68,6 +68,7 @@ export function emitReady(
   { producer, receiver, invocation }: ClientCall,
 ): Outcome[] {
   const listener = takeReadyListener(invocation.state, producer);
+  // The listener's two arguments, `info` and `metadata`, are unknown.
   const info = interpreter.values.term('unknown', [], { site: invocation.site });
   return listener
     ? callBack(interpreter, listener, invocation, [info, info], receiver)

@@ -31,7 +31,7 @@ export class Operations {
   readonly #sends = new Set<Site>();
   /** The operations that paths without a failure have reached, each with a producer that it had there. */
   readonly #onSuccessPath = new Map<Site, Value>();
-  /** The last operation's table. It tells the client for a test on an error of the application's own. */
+  /** The last operation's table. An error of the application has none, so its tests use this one's client. */
   lastTable: VariantTable | undefined;
 
   constructor(
@@ -60,7 +60,9 @@ export class Operations {
 
   #sessionOf({ client, producer, receiver, method, invocation: { state } }: ClientCall): Session {
     const known = state.sessionOf(producer);
-    // The producer's session is that of another transaction than the receiver.
+    // The receiver is an earlier transaction, as in `first.abort()` after `second = producer.transaction()`.
+    // Only a handle that a begin has returned (a `resource`) can be told from the current one. A close
+    // concerns the whole producer, whichever handle gets it.
     const isOtherHandle =
       known &&
       kindOf(receiver) === 'transaction' &&
@@ -224,6 +226,8 @@ export class Operations {
     const session = state.sessions.find(({ phase, handle }) => phase === 'open' && args.includes(handle));
     const shape = shapeOf(session?.handle);
     const isResultUsed = code && (code.isAwaited || !code.isDiscarded);
+    // Unknown code is taken to send only if it gets an open transaction, its caller uses the result, and the
+    // path has no error yet.
     if (!session || shape?.is !== 'client' || !isResultUsed || state.errors.length > 0) return [];
     // Nothing fails in a second call, in code that is run only for its values, or in unawaited imported code.
     if (interpreter.previous || interpreter.isValuesOnly || frame?.codeKind === 'unawaited') return [];
@@ -240,6 +244,6 @@ export class Operations {
     failed.putError(newError(bit, producer, { site, call, begin, mask: table.all, payloads: [] }));
     failed.putSession({ ...session, isEscaped: true });
     const error = interpreter.values.term('error', [], { taint: bit });
-    return [returning(failed, interpreter.values.settled(site, true, error))];
+    return [returning(failed, interpreter.values.settled(site, true, error))]; // a rejected promise
   }
 }

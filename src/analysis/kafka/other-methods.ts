@@ -40,6 +40,7 @@ export class OtherMethods {
     if (!session || session.phase === 'unknown' || session.isEscaped) {
       return this.interpreter.values.term('result', [], { site });
     }
+    // A commit or an abort that has failed leaves one of these two phases.
     const isFailedEnd = session.phase === 'committing' || session.phase === 'aborting';
     return this.interpreter.values.constant(
       session.phase === 'open' || (isFailedEnd && !breaksOnFailedEnd(client)),
@@ -72,7 +73,7 @@ export class OtherMethods {
           : error,
       );
     }
-    if (session.setup !== 'new') return this.call(event, callback);
+    if (session.setup !== 'new') return this.call(event, callback); // only a first connect advances `setup`
     state.putSession({ ...session, setup: initialisedBy === 'init' ? 'connected' : undefined });
     const outcomes = emitReady(this.interpreter, event).flatMap((ready) =>
       this.call({ ...event, invocation: { ...invocation, state: ready.state } }, callback),
@@ -101,7 +102,7 @@ export class OtherMethods {
     // Stopping a consumer that an error handler has just created leaves the original one running.
     if (isConsumer && STOPPING.has(name) && !isMadeByHandler(state, receiver.site)) {
       if (name === 'pause') markPaused(interpreter, event.invocation);
-      else markStopped(interpreter, event.invocation, state.errors.length > 0);
+      else markStopped(interpreter, event.invocation, state.errors.length > 0); // `isDueToFailure`
     }
     if (isConsumer && name === 'resume') state.marks &= ~STOPPED;
 
@@ -139,7 +140,7 @@ export class OtherMethods {
     }
     if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];
     if (method.returns !== undefined) {
-      return [returning(state, interpreter.values.settled(site, false, result))];
+      return [returning(state, interpreter.values.settled(site, false, result))]; // a fulfilled promise
     }
     // The term of an unknown call lets the promise reject, like that of any other library.
     const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };

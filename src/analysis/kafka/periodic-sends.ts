@@ -68,6 +68,7 @@ export function periodicSends(interpreter: Interpreter): Observer {
   const { loops, loopTests, recursions, timers, pauses, committed, sent, tests, changes } =
     successesOf(interpreter);
   const noteChange = (state: State, site: Site, change: Change): void => {
+    // A change between a failure of Kafka and the next begin is not one that only a success makes.
     if (state.errors.some((error) => error.table && !has(error, Status.Restarted))) {
       changes.set(site, undefined);
     } else if (followsCommit(state) && !changes.has(site)) {
@@ -203,6 +204,7 @@ export function isPeriodicSend(error: ErrorRecord, event: OperationEvent): boole
 
   // A loop that counts its failures is a retry.
   if (error.table !== undefined && has(error, Status.Counted)) return false;
+  // A heartbeat's loop also goes on after a commit, and then sends the records that it has just committed.
   const repeatsAfterSuccess = [...loops].some(({ at }) => at === error.loop?.at);
   if (!repeatsAfterSuccess || !committed.get(session.begin)?.has(payload)) return false;
   return areOneRecord([...(sent.get(site) ?? [])]) && !advancesOnSuccess(interpreter, error.loop, payload);
@@ -218,7 +220,12 @@ function continuesAfterSuccess(interpreter: Interpreter, loop: Site): boolean {
   return loops.has(loop) && ![...loopTests].some(([test, exits]) => exits && innermostLoopOf(test) === loop);
 }
 
-/** Whether the call sends the elements of a list. Restarting its loop then repeats them. */
+/**
+ * Like {@link isPeriodicSend}, for a repeated call whose records cannot be compared. It is enough that a
+ * success leads to the call too.
+ *
+ * @param sendsElements - The call sends the elements of a list, so restarting its loop repeats them.
+ */
 export function isPeriodicCall(
   event: OperationEvent,
   error: ErrorRecord,

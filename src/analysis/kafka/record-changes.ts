@@ -93,7 +93,8 @@ export function isInvalidated(payload: Term, error: ErrorRecord): boolean {
   if (isOnlyTime(payload) && readingsIn(payload).some(isNewReading)) return true;
   if (isRefilled(payload, error)) return true;
 
-  // The handler has put the records back, so what is taken next is the same again.
+  // The handler has put the records back, so what is taken next is the same again. For a chunk of a list,
+  // that holds only until the next begin.
   if (has(error, CHUNK_RETURNED) && !has(error, Status.Restarted)) return false;
   if (has(error, REQUEUED)) return false;
   if (isRemoved(payload, error)) return true;

@@ -59,6 +59,7 @@ function isRecomputed(
   const isAttempt =
     has(error, Status.Counted) || (origin.handler !== undefined && isWithin(site, origin.handler));
   if (!payload || !failed || !isAttempt) return false;
+  // `inputs` equals `payload` if nothing was awaited. `isIdentical` decides that case.
   const inputs = inputsOf(interpreter, payload);
   return (
     inputs !== payload &&
@@ -131,6 +132,7 @@ function mayBeRebuilt(send: OperationEvent, error: ErrorRecord, origin: ErrorOri
   const { interpreter, state, site, payload, call, invocation } = send;
   if (!payload || has(error, Status.Restarted)) return false;
   if (error.table?.operation !== 'send') return isRestamped(payload, error, origin);
+  // In the same transaction, a send in the handler counts even if the path has taken another element.
   const isInHandler = site.at !== origin.site.at && origin.handler && isWithin(site, origin.handler);
   return (
     (isInHandler === true || !hasMovedOn(error)) &&

@@ -20,7 +20,7 @@ const COMPUTED_KEY = /^\[\d/;
 
 const isEmpty = (value: Value): boolean => isNullish(value) || constantTextOf(value) === '';
 
-/** Whether a spread follows a field, as in `{ transactionalId: 'a', ...options }`. */
+/** Whether a spread, kept in a field such as `[...1]`, follows a field: `{ acks: 1, ...options }`. */
 function isBeforeSpread({ fields }: HeapObject, name: string): boolean {
   const names = [...fields.keys()];
   return names.slice(names.indexOf(name) + 1).some((other) => other.startsWith('[...'));

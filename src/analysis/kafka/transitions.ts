@@ -20,13 +20,11 @@ const END_PHASES: Partial<Record<Operation, { readonly success: Phase; readonly 
   abort: { success: 'aborted', failure: 'aborting' },
 };
 
-/**
- * Whether an operation initialises a closed producer again, with a client for which that makes it a new one.
- */
+/** Whether an operation initialises a closed producer again, and the client then treats it as a new one. */
 export const isRenewal = ({ operation, session, client }: OperationEvent): boolean =>
   operation === 'init' && session.isClosed && profileOf(client).behaviour.renewedByReconnect;
 
-/** Whether a call is the `connect()` with which an owner replaces the producer that it has discarded. */
+/** Whether a call is the `connect()` with which a NestJS client replaces the producer that it has closed. */
 export const isRenewalByOwner = ({ name, receiver, producer, invocation }: ClientCall): boolean =>
   name === 'connect' &&
   kindOf(receiver) === 'context' &&
@@ -114,7 +112,8 @@ export function transition(
   bit: number | undefined,
 ): Outcome[] {
   const { state, operation, session, client, producer } = event;
-  // The client refuses to go on with a transaction that has ended.
+  // The client refuses to go on after an end or a failed abort. If unknown code has had the transaction, its
+  // phase is not certain.
   const isOver = (hasEnded(session) || session.phase === 'aborting') && !session.isEscaped;
   const needsOpenTransaction = operation === 'send' || operation === 'sendOffsets' || operation === 'commit';
   if (isOver && needsOpenTransaction) return endPath(event.interpreter, event, 'refused');

@@ -25,7 +25,7 @@ function passToCallback(interpreter: Interpreter, given: Shape, call: Invocation
   if (callback) interpreter.expose(call.state, callback, { kind: 'callback', shapes: [given] });
   const wrapper = interpreter.values.term('unknown', [], { name: 'wrapper' });
   const args = call.args.filter((arg) => arg !== callback);
-  return callUnknown(interpreter, wrapper, { ...call, args }, true);
+  return callUnknown(interpreter, wrapper, { ...call, args }, true); // `isOpaque`: it may do anything
 }
 
 export function callWrapper(

@@ -13,6 +13,7 @@ import {
 import { clientShape, exportedType } from './api.js';
 
 const isRelative = (specifier: string): boolean => /^\.{0,2}(\/|$)/.test(specifier);
+/** `./kafka/index.ts` becomes `./kafka`. The look-behind keeps a bare `/index` from becoming empty. */
 const withoutExtension = (path: string): string =>
   path.replace(/(\.d)?\.[cm]?[jt]sx?$/, '').replace(/(?<=.)\/index$/, '');
 const normalised = (path: string): string => withoutExtension(path.split(win32.sep).join(posix.sep));

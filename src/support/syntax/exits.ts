@@ -32,9 +32,7 @@ export function alwaysLeaves(node: TSESTree.Node): boolean {
   }
 }
 
-/**
- * Whether a case always leaves, and never with a `break`, after which the code below the `switch` may run.
- */
+/** Whether a case always leaves, and has no `break`, after which the code below the `switch` may run. */
 const leavesSwitch = (consequent: readonly TSESTree.Statement[]): boolean =>
   consequent.some(alwaysLeaves) && !exitsOf(consequent).some((exit) => exit.type === T.BreakStatement);
 

@@ -14,10 +14,7 @@ export function withoutWrappers(node: TSESTree.Node): TSESTree.Node {
   }
 }
 
-/**
- * The expression inside type assertions, `satisfies`, `!` and optional chains, which leave the value as it
- * is.
- */
+/** The expression inside type assertions, `satisfies`, `!` and optional chains, which keep its value. */
 export function unwrapped(node: TSESTree.Node): TSESTree.Node {
   const inner = withoutWrappers(node);
   return inner.type === T.ChainExpression ? unwrapped(inner.expression) : inner;
