@@ -60,6 +60,7 @@ function reportsStatus(fates: Fates, exit: Exit, error: ErrorRecord): boolean {
 }
 
 export class CleanUpAborts {
+  /** For each abort, one function for each path through it, which tells whether that path is correct. */
   readonly #verdicts = new Map<Site, (() => boolean)[]>();
 
   /**

@@ -30,6 +30,7 @@ export class DeadLetters {
     if (method.operation !== 'send' && method.role !== 'outside-send') {
       return;
     }
+    // With `join`, the send is a part of whichever transaction is open on its producer.
     const openBegin = method.membership === 'join' ? state.sessionOf(producer)?.begin : undefined;
     for (const { loop, abort, origins } of state.errors) {
       // A send in the loop's next iteration is ordinary work, not a dead letter.
@@ -46,6 +47,7 @@ export class DeadLetters {
 
   noteAbort({ state, site, session }: OperationEvent): void {
     const origin = this.#inFailedTransaction.get(session.begin);
+    // The handler aborts after its dead letter, whose send has removed the error from the state.
     if (state.errors.length === 0 && origin?.handler && isWithin(site, origin.handler)) {
       state.marks |= DISCARDED;
       this.#discarded = { origin, abort: site };

@@ -25,7 +25,7 @@ const isKeptByHandler = (error: ErrorRecord): boolean =>
 
 export class KeptErrors {
   readonly #kept = new Map<ErrorRecord, Kept>();
-  /** The errors that count only if a second call gets their producer: it is closed, or may be made anew. */
+  /** The errors whose producer is closed, or may be made anew. They count only if `all` confirms them. */
   readonly #unconfirmed = new Set<ErrorRecord>();
   readonly #pools: Pools;
   /** The collection to which each error's producer was added. */
@@ -71,6 +71,8 @@ export class KeptErrors {
       this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
     },
     nextCall: ({ operation, producer, runner }, errors) => {
+      // Not a reuse by the program: a runner's own begin, or that of a queue's worker, whose error goes to
+      // the code that added the task.
       if (operation !== 'begin' || runner || behaviourOf(this.interpreter.entry).passesErrorsOn) {
         return;
       }

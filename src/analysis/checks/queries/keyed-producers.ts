@@ -16,7 +16,7 @@ function summarisedIn(object: HeapObject): readonly Value[] {
   const values = [...object.fields.values()];
   const isSingleEntry = values.length === 1 && hasConstantKeys({ ...object, isOpen: false });
   const isRecord = object.kind !== 'map' && hasConstantKeys(object);
-  // In a map, or under computed keys, one entry may stand for many.
+  // Under a computed key, as in `all[partition]`, or in a map with several entries, one may stand for many.
   if (!isSingleEntry && !isRecord) return values;
   // Each field is one value, unless several hold the same, as a loop over `all[key] = create()` gives.
   return values.filter((value, index) => values.includes(value, index + 1));

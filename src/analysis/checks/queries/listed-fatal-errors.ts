@@ -31,7 +31,7 @@ export class ListedFatalErrors {
   /** For each handler, the error origins for which it has thrown, closed or exited. */
   readonly #escalated = new Map<Site | undefined, ErrorOrigin[]>();
 
-  /** Records a throw, a close or an exit. */
+  /** Records a throw, a close or an exit. Behind an unknown test, only one like `isFenced(error)` counts. */
   noteEscalation(state: State, site: Site): void {
     for (const origin of soleError(state)?.origins ?? []) {
       const { handler, doubt } = origin;

@@ -104,7 +104,7 @@ const mayRelease = (later: string, earlier: string): boolean =>
 /** Whether a library function, such as `mongoose:model().findById`, neither takes nor releases a lock. */
 const isReading = (name: string): boolean => looksLikeReading(name.slice(ownerOf(name).length));
 
-/** The number of rows that a library has returned, or the first row of a prepared statement. */
+/** Matches library names such as `pg:Pool().query().rows.length`, `….rowCount` and `….prepare().get()`. */
 const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\)\.get\(\)$/;
 
 /** A statement that writes, such as `UPDATE … RETURNING id`, may claim a row for one run. */
@@ -179,7 +179,7 @@ export class Locks {
 
   readonly observer: Observer = {
     branched: (state, test, { loopExit }, site) => {
-      // A test of a shared or a local flag, as in `if (isBusy) return`.
+      // A test of a shared or a local flag, as in `if (isBusy) return`. A loop's own test does not count.
       if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit && !isTestOfQuery(test)) {
         this.#noteLock(state, site);
       }
@@ -208,6 +208,7 @@ export class Locks {
       this.#helpers.noteCall(callee, call);
       const name = libraryNameOf(callee);
       const path = call.code?.path ?? [];
+      // `db.transaction(callback)` is no lock, unless that database runs one transaction at a time.
       if (isWrapper && name && !looksLikeSerialDatabase(name) && looksLikeDatabaseTransaction(path)) {
         this.#databaseTransactions.add(site);
         return;

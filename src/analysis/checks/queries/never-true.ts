@@ -71,7 +71,7 @@ function isMeantForKafka(interpreter: Interpreter, test: Term, seesOtherErrors: 
   if (test.args.some(({ kind }) => kind === 'closure') || isCanonicalName(String(question?.expected))) {
     return false;
   }
-  if (question && isOwnField(interpreter, question)) return false;
+  if (question && isOwnField(interpreter, question)) return false; // it is for the project's own errors
   if (question && isAboutKafka(question)) return true;
   // A test that names no error counts only if it is a method call or `instanceof`. Others, such as
   // `error.abortable === undefined`, check on purpose whether a field is missing.
@@ -99,8 +99,9 @@ export function errorBranches(
         return;
       }
       const error = state.errors.find(({ bit }) => bit === condition.taint);
+      // Skip the application's own errors, and `error == null`, which does not ask which error it is.
       if (!error?.table || condition.op === 'nullish' || error.origins.every(isImported)) return;
-      if (isHandledForFramework(error, site)) return;
+      if (isHandledForFramework(error, site)) return; // the errors of other routes may pass the test
 
       const record = records.get(site) ?? {
         condition,

@@ -81,8 +81,8 @@ export function outsideHelper(interpreter: Interpreter, step: Site, site: Site):
 }
 
 /**
- * The code that makes an operation run again after an error origin: a loop, a call that leads back to it, or
- * the second call itself.
+ * The code that makes an operation run again after an error origin: a loop, a call that leads back to the
+ * operation, or a second `send()` or the like that is written out.
  */
 export function repetitionOf(
   interpreter: Interpreter,

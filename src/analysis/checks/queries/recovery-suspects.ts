@@ -93,6 +93,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
     if (!table) {
       return [];
     }
+    // An undecided test of a flag or a counter, such as `if (isStopping)`, does not excuse the path.
     return certainOrigins(error, unknownVariants(table), DoubtReason.SharedFlag | DoubtReason.Progress)
       .map((origin) => ({
         ...path,

@@ -38,7 +38,7 @@ export class RefusedRecords {
       if (args.some(({ kind }) => kind !== 'constant')) this.#bookkeeping.add(site);
     },
     branched: ({ errors: [error] }, test, _code, site) => {
-      if (!error?.loop || isWithin(site, error.loop)) return;
+      if (!error?.loop || isWithin(site, error.loop)) return; // only a test after the sending loop counts
       if (hasFlag(test, PROGRESS) || testsSize(test)) this.#bookkeeping.add(site);
     },
   };

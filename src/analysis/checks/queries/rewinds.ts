@@ -33,11 +33,11 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 export const mayRewind = ({ receiver, method, name }: ClientCall): boolean =>
   kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name);
 
-/** The origins of an error that was followed by an abort, and by nothing that may stop the consumer. */
+/** The origins of a path's only error, if an abort has followed it, and neither a shutdown nor a reuse. */
 export function abortedOrigins(fates: Fates, state: State, error: ErrorRecord): ErrorOrigin[] {
   const { abort } = error;
   // Replacing the producer does not rewind the consumer. But a program that has only closed its producers is
-  // shutting down.
+  // shutting down. That does not follow if a transaction runner has made the abort.
   const isShutDown =
     fates.isStopping(state) ||
     (has(error, Status.ClosedOrReplaced) &&

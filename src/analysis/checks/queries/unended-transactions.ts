@@ -18,6 +18,6 @@ export function unendedSession(state: State, error: ErrorRecord): Session | unde
     return undefined;
   }
   const session = state.sessionOf(error.producer);
-  const isLaterTransaction = phase === 'open' && has(error, Status.Restarted);
+  const isLaterTransaction = phase === 'open' && has(error, Status.Restarted); // open because of a new begin
   return session?.phase === phase && !session.isEscaped && !isLaterTransaction ? session : undefined;
 }

@@ -55,6 +55,7 @@ export function hasSecondAbort(
  */
 export function useOfCurriedHandler(interpreter: Interpreter, { handler }: ErrorOrigin): Site | undefined {
   const functions = handler && interpreter.project.moduleOf(handler.at.file)?.functions;
+  // The handler must be a function that something calls, and not a `catch` block.
   if (!handler?.caller || !functions?.some(({ at }) => at === handler.at)) return undefined;
   const use = userSite(handler.caller);
   const factory = functionAround(interpreter, handler.at);

@@ -31,9 +31,9 @@ export const callsParameter = (fn: IrFunction): boolean =>
 export function hasUnseenCallers({ project }: Interpreter, fn: IrFunction, seen: Iterable<Site>): boolean {
   const { linted } = project;
   const { name = '', at, isPrivate } = fn;
-  if (at.file !== linted.file || linted.exports.has(name)) return true;
+  if (at.file !== linted.file || linted.exports.has(name)) return true; // other files may call it
   const calls = [...seen].flatMap(({ chain }) => chain.map((site) => site.at));
   const isSeen = (mention: Location): boolean =>
-    contains(at, mention) || calls.some((call) => contains(call, mention));
+    contains(at, mention) || calls.some((call) => contains(call, mention)); // recursive, or in a seen chain
   return !mentionsOf(fn, linted).every(isSeen) || (!isPrivate && project.isCalledByImporter(name));
 }

@@ -42,11 +42,11 @@ function managesPublisher(layer: Layer): boolean {
     const [first = '', member] = call.path;
     const file = layer.exportersOf(first).find((exporter) => publishers.has(exporter));
     const publisher = file === undefined ? undefined : publishers.moduleOf(file);
-    if (!publisher || call.isThrown) return false;
+    if (!publisher || call.isThrown) return false; // `throw new PublishError()` only makes an error
     // A call that publishes can configure the producer only if the publisher takes settings from its callers.
     if (uses.some((use) => use.call === call)) return publishers.contracts.hasUnknownSettings(publisher);
     const name = member ? call.path.at(-1) : module.imports.get(first)?.name;
-    // A default or namespace import has no name to judge by.
+    // `new Publisher()` creates one. A default or namespace import has no name to judge by, so it may too.
     return (
       call.form === 'new' ||
       name === undefined ||

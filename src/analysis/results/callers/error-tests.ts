@@ -10,7 +10,7 @@ const KIND = 2;
 const EQUALITY = /^[!=]==?$/;
 const MEMBERSHIP_METHODS = /^(?:includes|has)$/;
 
-/** The fields of an error whose tests no rule checks. */
+/** The fields that describe an error or an HTTP response. Reading one does not count as `KIND`. */
 const DESCRIPTIVE_FIELDS: ReadonlySet<string | undefined> = new Set([
   'message',
   'stack',
@@ -24,7 +24,7 @@ function passArguments(flow: Flow, call: Call): void {
   const method = methodOf(call);
   // The last of several arguments may be an error-first callback, or the second one of `then`.
   const handler = method === 'catch' ? call.args[0] : call.args.slice(1).at(-1);
-  if (handler && method !== undefined) flow.passTo(handler.value, ERROR, 0);
+  if (handler && method !== undefined) flow.passTo(handler.value, ERROR, 0); // 0: its first parameter
   for (const [index, { value }] of call.args.entries()) flow.passTo(call.callee, flow.of(value), index);
 }
 
@@ -36,7 +36,7 @@ function factsOfResult(code: Code, operandFacts: number): number {
     case 'load':
       return operandFacts && !DESCRIPTIVE_FIELDS.has(keyName(code.key)) ? KIND : 0;
     case 'call':
-      return operandFacts && !code.isAwaited ? KIND : 0;
+      return operandFacts && !code.isAwaited ? KIND : 0; // `classify(error)`, but not `await report(error)`
     case 'prim':
       return code.operator === 'nullish' ? 0 : operandFacts;
     default:

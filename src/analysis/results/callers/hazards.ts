@@ -22,9 +22,9 @@ export interface Hazard {
   readonly obligations: number;
 }
 
-/** Whether a call is of a wrapper in the project that does not retry. */
+/** Whether a call is of a wrapper in the project. Each function of that name must be seen not to retry. */
 function isHarmlessWrapper({ call, name, runs }: CallUse, layer: Layer): boolean {
-  if (runs) return false;
+  if (runs) return false; // the callee may run a transaction itself, so it is no mere wrapper
   const imported = layer.exportersOf(call.path[0]).flatMap((file) => layer.publishers.moduleOf(file) ?? []);
   const verdicts = [...imported, ...(isLocalCall(call) ? [layer.module] : [])].flatMap((module) =>
     module.functions.flatMap((fn) => (fn.name === name ? callsParameterOnce(fn, module) : [])),

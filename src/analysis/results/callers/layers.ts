@@ -109,7 +109,7 @@ export class Layer {
     const inner = use.runs ? [] : this.callbackUsesOf(use);
     if (inner.length > 0) return combined(inner.map((other) => this.obligationsOf(other, caller)));
 
-    const callees = use.passes ? [] : this.calleesOf(use);
+    const callees = use.passes ? [] : this.calleesOf(use); // `retry(publish)` may leave any obligation
     const ofCallee = ({ module, fn }: Callee): number => {
       if (this.publishers.has(module.file)) return this.publishers.obligationsOfFunction(fn, module);
       return module === this.module
@@ -142,7 +142,7 @@ export class Layer {
   #leftToImporters(fn: IrFunction, caller: Layer): number {
     const inherited = this.#leftBy(fn, caller);
     const mayDischarge =
-      (inherited & ~Obligation.HandleErrors) !== 0 &&
+      (inherited & ~Obligation.HandleErrors) !== 0 && // `#leftBy` has already judged `HandleErrors`
       // In a cycle, each of two runs would wait for the other.
       this.publishers.isAbove(caller.module.file, this.module.file) &&
       this.uses.some((use) => this.calleesOf(use).some(({ module }) => this.publishers.has(module.file)));

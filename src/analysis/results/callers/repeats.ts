@@ -23,7 +23,7 @@ export function passesToUnknownCode({ call, fn, passes, runs, name }: CallUse): 
     const event = keyName(call.args[0]?.value);
     return event === undefined || /^(?:data|message)$/.test(event);
   }
-  // An undeclared function, such as `describe`, is unknown code, which is assumed not to retry.
+  // An undeclared function, such as `describe`, is assumed not to retry. `setInterval` is the exception.
   const isGlobal =
     call.path.length === 1 && instructionsOf([fn], 'global').some((code) => code.name === name);
   return name === 'setInterval' || !(isGlobal || looksLikeCallingOnce(name));

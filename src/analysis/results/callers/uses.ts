@@ -65,7 +65,7 @@ const onlyLogs = ({ instructions, terminator }: Block, fn: IrFunction): boolean 
   terminator.op !== 'throw' &&
   instructions.every((code) => (code.op === 'call' ? isLogging(code) : !isVisibleWrite(code, fn)));
 
-/** Whether a call's result is kept or tested. It may then tell of a failure that the callee has caught. */
+/** Whether a result is kept, tested or given to `then`. It may tell of a failure that the callee caught. */
 export const readsResult = ({ call, fn }: CallUse): boolean =>
   !call.isDiscarded &&
   !isUnused(call, fn) &&

@@ -49,7 +49,8 @@ export function catchesBadRecords(
     return (resolutions.get(at) ?? []).some(({ kind, callee }) => {
       if (kind !== 'function') return looksLikeParsing(lastNameOf(call.callee) ?? '');
       const body = callee.kind === 'closure' && nodes.get(callee.fn.at);
-      // The syntax of an imported function, such as `toOrder(message)`, is not available here.
+      // The syntax of an imported function is not available here. `toOrder(message)` is assumed to throw, but
+      // not a call without arguments, or one that leads to a producer operation.
       return body ? canThrow(body) : call.arguments.length > 0 && !leadsToOperation(at);
     });
   }

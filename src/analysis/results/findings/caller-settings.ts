@@ -64,7 +64,7 @@ export function isReportedAtCreation(
   }
   const module = project.isInstalled(at.file) ? undefined : project.moduleOf(at.file);
   const contract = module && contractOf(module, environment);
-  // A file without a transaction may not be analysed at all.
+  // A file without a transaction may not be analysed at all. One that knows its settings asks no importer.
   if (!contract?.hasTransaction || !contract.unknownSettings.has(at.start)) return false;
   return mistakesSeenByImporters(at.file, environment).some(
     (mistake) => mistake.at.start === at.start && mistake.detail === detail,

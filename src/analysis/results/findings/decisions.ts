@@ -27,7 +27,7 @@ export function decisionsOf(
     // Each side maps an operation's table to the variants that have taken that side.
     const [ifTrue = 0n, ifFalse = 0n] = bothSides.map((side) => side.get(table));
     if (!test || !((ifTrue | ifFalse) & followed)) continue;
-    // An error-first callback also runs after a success.
+    // In an error-first callback, skip a test that a success reaches too, such as `if (error)`.
     if (table.style === 'callback' && successPathBranches.has(at) && !enclosingCatch(test)) continue;
 
     // The test counts as true only if none of the followed variants takes its false side.
@@ -37,7 +37,7 @@ export function decisionsOf(
     decisions.push({
       test,
       side,
-      isConstant: bothSides[side ? 1 : 0].size === 0,
+      isConstant: bothSides[side ? 1 : 0].size === 0, // the other side: 0 is the true one, and 1 the false
       divertsRecoverable: recoverableOnOtherSide !== 0n && (followed & ~onOtherSide) !== 0n,
     });
   }

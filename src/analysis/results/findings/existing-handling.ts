@@ -77,7 +77,7 @@ export function hasProducerPerCall(run: Run, report: CheckReport): boolean {
   );
 }
 
-/** Whether the paths that keep the producer pass their errors on, in a file that another one imports. */
+/** Whether the paths of an abort that keep the producer all throw, in a file that another one imports. */
 export function mayBeRecoveredByCaller(run: Run, report: CheckReport): boolean {
   return (
     report.operation === 'abort' &&

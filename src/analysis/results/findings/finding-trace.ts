@@ -52,7 +52,7 @@ function decidingChoice({ choices, call }: ErrorOrigin, error: NamedError | unde
   const areAlternatives = (a: Choice, b: Choice): boolean => {
     if (a === b) return false;
     // The two sides of one test.
-    if (a.side !== undefined) return a.site === b.site;
+    if (a.side !== undefined) return a.site === b.site; // a choice without a side is a `return`
     // Two `return` statements in one call of a classifier.
     return b.side === undefined && a.site.caller === b.site.caller && isTaken(b);
   };

@@ -22,7 +22,7 @@ function creationOf(producer: Value): Site | undefined {
   return undefined;
 }
 
-/** Whether a value is a parameter or an import, or a member of one. */
+/** Whether a value is a parameter, an import, or a field of an unknown object. */
 function isReceived(value: Value): boolean {
   const source = untyped(value);
   if (source.kind !== 'term') return false;

@@ -18,7 +18,7 @@ type Nodes = ReadonlyMap<Location, TSESTree.Node>;
 function handlerOf(node: TSESTree.Node): TSESTree.Node | undefined {
   const next = nextInChain(node);
   if (next) return rejectionHandlerOf(next) ?? handlerOf(next);
-  const tryStatement = discardOf(node) ? undefined : enclosingTry(node);
+  const tryStatement = discardOf(node) ? undefined : enclosingTry(node); // no `try` sees a dropped promise
   return tryStatement && (tryStatement.handler ?? handlerOf(tryStatement));
 }
 
@@ -65,6 +65,6 @@ export function isAbortUnguarded({ offender, origin }: CheckReport, nodes: Nodes
   const handler = origin?.handler && nodes.get(origin.handler.at);
   if (abort?.parent?.type !== T.AwaitExpression || !handler || !contains(handler, abort)) return false;
   const guard = handlerOf(abort);
-  if (guard && contains(handler, guard)) return false;
+  if (guard && contains(handler, guard)) return false; // the abort has a `catch` of its own
   return reports.some(({ kind, site }) => kind === 'swallowed' && site === origin.handler);
 }

@@ -23,10 +23,11 @@ const IMPORTED_NAMES = /\{[^{}]*\}\s*(?:from|=\s*require)/g;
 
 /** Whether each importer calls a function, and none passes it on, as in `subscribe('orders', publish)`. */
 function isOnlyCalled(name: string, { file, root }: ExaminedFile): boolean {
-  // A published package has callers that cannot be seen.
+  // A published package has callers that cannot be seen. Only a plain name is safe in the pattern below.
   if (root === undefined || !/^\w+$/.test(name) || isInPublishedPackage(file, root)) return false;
   return workspaceImportersOf(file, root).every((importer) => {
     const code = readSource(importer)?.replace(IMPORTED_NAMES, '') ?? '';
+    // The look-ahead allows `publish(`, and the paths `'./publish'` and `'./publish.js'`.
     const mentionWithoutCall = new RegExp(`\\b${name}\\b(?![('".])`);
     return code.includes(`${name}(`) && !mentionWithoutCall.test(code);
   });

@@ -107,6 +107,7 @@ export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importe
   }
 
   const direct = workspaceImportersOf(linted.file, root);
+  // `true`: a file that the lint skips may itself have importers that recover.
   if (!isIndexed(linted.file, root) || !search(direct, true)) {
     return { footprints, unlinted, exist: true, isComplete: false };
   }

@@ -58,7 +58,7 @@ const isSingleWord = (name: string): boolean => !/[A-Z]/.test(name);
 const RECEIVER_CHARACTERS = 120;
 const RECEIVER_WORDS = 4;
 
-/** A name that is called or declared: `publish(`, `publish<`, `publish =` or `publish:`. */
+/** A whole name that is called or declared: `publish` in `publish(`, `publish<`, `publish =`, `publish:`. */
 const CALLED_OR_DECLARED_NAME = /(?<![\w$])[\w$]+(?=\s*[(<=:])/g;
 
 /**
@@ -102,6 +102,7 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
  * files.
  */
 function mayPointTo(text: string, offset: number, target: string): boolean {
+  // A call without a receiver needs an import of the target, such as `'./order-service'`.
   if (text[offset - 1] !== '.') return text.includes(`/${parse(modulePathOf(target)).base}`);
   const words = text.slice(Math.max(0, offset - RECEIVER_CHARACTERS), offset).match(/[\w$-]+/g) ?? [];
   return words.slice(-RECEIVER_WORDS).some((word) => /[Bb]us$/.test(word) || spellsFile(word, target));
@@ -147,7 +148,7 @@ type Target = Begin['calls'][number];
 function targetsOf(files: Files, begins: readonly Begin[]): Target[] {
   const targets = begins.flatMap(({ calls }) => calls.filter(({ at }) => files.has(at.file)));
   const byName = new Map(targets.map(({ caller, at }) => [caller, at]));
-  // `{ announce: publish }` gives a function a second name.
+  // `{ announce: publish }` gives a function a second name, if this file seems to import that of `publish`.
   for (const { text } of files.values()) {
     for (const [, caller, name = ''] of text.matchAll(/\b(\w+): *([a-z]\w*)\s*[,}]/g)) {
       const at = byName.get(name);
@@ -176,7 +177,7 @@ function ambiguousNamesOf(files: Files, begins: readonly Begin[], targets: reado
   return targets.flatMap(({ caller }) => caller ?? []).filter(isAmbiguous);
 }
 
-/** A call that may be unfollowed. If it is not certain, it counts only if its name is not ambiguous. */
+/** A call that may be unfollowed. Without `isCertain`, only its name matches, and must not be ambiguous. */
 type Candidate = UnfollowedCall & { readonly isCertain: boolean };
 
 interface ParsedFile {

@@ -37,7 +37,7 @@ const isPassive = (interpreter: Interpreter, listener: Value): boolean =>
 
 /** Its answers are final once all entry points have run. */
 export class CloseWatchers {
-  /** The listener for each producer's connection, by the producer's origin. */
+  /** The listener for each producer's connection, by the place where the producer is created. */
   readonly #listenedTo = new Map<string, Site>();
   /** For each failed operation, the library calls and shared stores on its paths, with their variants. */
   readonly #effects = new Map<Site, Map<Site, bigint>>();

@@ -26,7 +26,7 @@ export class FatalAborts implements Observer {
 
   constructor(private readonly coverage: Coverage) {}
 
-  /** The verdict on an abort. If all paths from its failure were dropped, they may have recovered. */
+  /** Looks an abort up in one of the first two maps. If pruning dropped all its paths, they may recover. */
   #holds(verdicts: ReadonlyMap<Site, boolean>, abort: Site | undefined): boolean {
     if (!abort) return false;
     const entry = this.#entryOfAbort.get(abort);
@@ -42,7 +42,7 @@ export class FatalAborts implements Observer {
   #note(errors: readonly ErrorRecord[], endsProgram: boolean): void {
     for (const error of errors) {
       if (!isRefusableAbort(error)) continue;
-      // A verdict stays true only while it holds on every path.
+      // An abort's entry in the map stays true only while `holds` is true on every path.
       const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
         // A path that continues counts only if it is certain. One behind an undecided test, such as
         // `if (isShuttingDown) return`, may be infeasible.

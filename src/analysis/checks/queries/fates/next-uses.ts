@@ -54,7 +54,7 @@ const isCertainReuse = (use: ProducerUse, error: ErrorRecord): boolean =>
 
 /** The variants that are recovered from on the other side of a test, or on any path through a handler. */
 function variantsRecoveredBeside(branch: RecoveryBranch, uses: readonly ProducerUse[]): bigint {
-  if (branch.kind === 'limit') return 0n;
+  if (branch.kind === 'limit') return 0n; // `failures >= 5` recovers too late
   // A handler has no other side: its alternatives are the other paths through the same handler.
   const alternative = branch.kind === 'test' ? { ...branch, side: !branch.side } : branch;
   return variantsWhere(
@@ -78,7 +78,7 @@ function recoveredVariants(nextUses: readonly ProducerUse[], hasStored: boolean)
   function isDueToFailure({ kind, time, readsFailureState, branches }: ProducerUse): boolean {
     // A path has branches only behind a test of what the failure wrote, or inside an error handler.
     const mayKnowOfFailure = readsFailureState || hasStored || branches.length > 0;
-    // A stop within the failed loop counts without such a sign.
+    // An exit in the next iteration of the failed loop counts even if no test shows the failure as its cause.
     return mayKnowOfFailure || (kind === 'stops' && time === 'next-iteration');
   }
   return variantsWhere(nextUses, (use) => isRecovery(use) && isDueToFailure(use));

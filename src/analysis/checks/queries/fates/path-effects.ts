@@ -35,7 +35,7 @@ export function holderCallsAfter(
   const holders = [producer, ...ownersOf(untyped(producer))];
   return reactionsTo(interpreter, origin).filter(({ callee }) => {
     if (!callee || fieldNameOf(callee) === undefined) return false;
-    const [, receiver] = ownersOf(callee);
+    const [, receiver] = ownersOf(callee); // `kafka` in `kafka.reset`
     return receiver !== undefined && holders.includes(receiver);
   });
 }

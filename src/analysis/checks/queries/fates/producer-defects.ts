@@ -23,7 +23,7 @@ export function defectAt(
   error: ErrorRecord,
 ): Defect | undefined {
   if (producer !== error.producer) {
-    const isUnconnected = session.setup === 'new' && !session.isEscaped;
+    const isUnconnected = session.setup === 'new' && !session.isEscaped; // unknown code may connect it
     return isUnconnected && profileOf(client).behaviour.needsConnect ? 'unconnected' : undefined;
   }
   if (has(error, Status.Replaced)) return 'stale';
@@ -67,5 +67,5 @@ export function completesRecovery(event: OperationEvent, error: ErrorRecord): bo
  */
 export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
   if (kind === 'throw') return entry.kind !== 'request' && !has(error, Status.Replaced);
-  return kind !== 'return';
+  return kind !== 'return'; // the process exits, or a listener ends
 }

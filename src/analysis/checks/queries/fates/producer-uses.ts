@@ -101,7 +101,7 @@ export class ProducerUses {
 
   /** Records a value that is written after a failure, and all that it holds, as failure state. */
   #noteWrite(state: State, value: Value): void {
-    if (this.#isSecondCall) return;
+    if (this.#isSecondCall) return; // only what the failed call has written counts
     const errors = this.#errorsOf(state);
     if (errors.length === 0) return;
 

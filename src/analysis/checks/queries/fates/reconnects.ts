@@ -35,6 +35,7 @@ export class Reconnects {
 
     const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
     const entry = entrySiteOf(site);
+    // A producer that the function creates itself is a new one on each call.
     if (creation && entrySiteOf(creation) !== entry) addTo(this.#producers, entry, producer);
   };
 

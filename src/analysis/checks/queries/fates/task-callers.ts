@@ -36,7 +36,7 @@ export const recoveringTaskCallerIn = oncePer((module: IrModule): IrFunction | u
   const calls = instructionsOf(module.functions, 'call');
   const additions = calls.filter((call) => adding.has(calleeNameOf(call)));
   // The calls whose callbacks receive the error: `queue.push(task, callback)`,
-  // `queue.push(task).catch(callback)` and `queue.error(callback)`.
+  // `queue.push(task).catch(callback)` and `queue.error(callback)`. Chained calls start at the same offset.
   const listening = calls.filter(
     (call) => calleeNameOf(call) === 'error' || additions.some(({ at }) => at.start === call.at.start),
   );

@@ -23,8 +23,10 @@ import { operandsOf } from './unknown-results.js';
 /** The objects that values hold or serialise as a whole: `job` in `encode(job)`, but not in `job.id`. */
 export const wholeObjectsIn = (interpreter: Interpreter, values: Iterable<Value>): Set<Value> =>
   reachableFrom([...values], (part) => {
+    // These terms are not computed from the contents of their arguments: `job.id` does not contain `job`.
     if (part.kind !== 'term' || ['field', 'function', 'parameter', 'this'].includes(part.op)) return [];
-    // `false` means that no path with an error has computed this result again, so a change cannot affect it.
+    // `false` marks a call that has run only before the failure. With `const body = encode(job)` above the
+    // `try`, a handler that changes `job` does not change `body`.
     return recomputationsOf(interpreter).get(part) === false
       ? []
       : [...part.args, ...operandsOf(interpreter, part)];
@@ -36,15 +38,15 @@ const isCount = (value: Value): boolean =>
   (value.op === '+' || nameIn(value, 'operator') === '-') &&
   value.args.some((arg) => arg.kind === 'constant' && arg.value === 1);
 
-/** Whether a field has changed. Delivery fields, counts, times, joined values and clients do not count. */
+/** Whether a field has changed so that the record is another one, unlike after `job.attempts++`. */
 const hasNewContent = (before: HeapObject | undefined, now: HeapObject): boolean =>
   [...now.fields].some(
     ([name, value]) =>
       value !== before?.fields.get(name) &&
-      !DELIVERY_FIELDS.has(name) &&
+      !DELIVERY_FIELDS.has(name) && // such as `headers`, which do not say what the record is
       !hasFlag(value, Flag.Counter | Flag.Volatile) &&
       !isCount(value) &&
-      nameIn(value, 'join') === undefined &&
+      nameIn(value, 'join') === undefined && // a join gives a new value without any assignment
       ![value, before?.fields.get(name)].some(isClientOrFunction),
   );
 
@@ -53,7 +55,7 @@ export const hasChanged = (state: State, earlier: Heap, objects: ReadonlySet<Val
   [...state.heap].some(([address, now]) => {
     // A patch holds the fields of an unknown object, which existed even if it had no patch yet.
     const hasExisted = now.kind === 'patch' || earlier.has(address);
-    if (!hasExisted || state.shared.has(address)) return false;
+    if (!hasExisted || state.shared.has(address)) return false; // see `hasNewSharedValue`
     return ownersOf(address).some((owner) => objects.has(owner)) && hasNewContent(earlier.get(address), now);
   });
 
@@ -66,7 +68,8 @@ export function hasNewSharedValue(state: State, earlier: Heap, sent: ReadonlySet
       !before.includes(value) &&
       !isNullish(value) &&
       !isClientOrFunction(value) &&
-      !hasFlag(value, Flag.Counter | Flag.Volatile | Flag.Shared);
+      !hasFlag(value, Flag.Counter | Flag.Volatile | Flag.Shared); // `Shared`: read from shared state
+    // The records hold the new value, or the whole object. A patch also gains fields that are only read.
     return contentsOf(now).some(
       (value) => isNew(value) && (sent.has(value) || (sent.has(address) && now.kind !== 'patch')),
     );
@@ -106,11 +109,13 @@ export class UnknownChanges {
     const { interpreter } = this;
     // Only a call that is made for its effect counts.
     if (!code?.isDiscarded) return;
+    // A function of the project that the engine skips arrives here too. `markFailed(job)` may write to `job`.
     if (state.errors.length > 0 && callee.kind === 'closure' && hasWrites(interpreter, callee)) {
       const objects = args.filter(({ kind }) => kind === 'object');
       this.#add(this.#likelyChanged, state, objects);
     }
 
+    // The key lists the constant arguments, looking 1 level into objects: `job.set({ state: 'failed' })`.
     const key = constantsIn(args.map((arg) => structuralValueOf(interpreter.values, state, arg, 1))).join();
     if (state.isOnSuccessPath) addTo(this.#onSuccessPath, site.at, key);
     if (this.#onSuccessPath.get(site.at)?.has(key)) return;
@@ -125,9 +130,10 @@ export class UnknownChanges {
     return [...(this.#likelyChanged.get(site) ?? [])].some((object) => objects.has(object));
   }
 
-  /** Whether a value is a field of an object that has had a method called since an error origin. */
+  /** Whether a value is a field such as `job.state`, and a method of `job` was called since an origin. */
   mayBeAssigned({ site }: ErrorOrigin, field: Value): boolean {
     const name = nameIn(field, 'field');
+    // `ownersOf` starts with the value itself, so index 1 is `job`.
     const owner = name === undefined || looksLikeFixedField(name) ? undefined : ownersOf(field)[1];
     return owner !== undefined && this.#receivers.get(site)?.has(untyped(owner)) === true;
   }

@@ -28,6 +28,7 @@ const awaitsNewPromise = (interpreter: Interpreter, result: Term): boolean =>
  */
 function valuesAskedAbout(interpreter: Interpreter, test: Value, error: ErrorRecord): readonly Value[] {
   if (test.kind !== 'term') return [];
+  // The first argument of a method's term is its receiver, such as `tried`.
   if (['has', 'includes'].includes(nameIn(test, 'method') ?? '')) return test.args.slice(1);
   // An answer is a result that was awaited after the error. An encoded record is not one.
   const isAnswer = (term: Term): boolean =>

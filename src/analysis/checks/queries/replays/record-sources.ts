@@ -21,7 +21,7 @@ import { wholeObjectsIn } from './changed-objects.js';
 import type { Inputs } from './same-inputs.js';
 import { calleePathOf, isEncoded, isFetched, isFetchedByEncoder, operandsOf } from './unknown-results.js';
 
-/** What a value is computed from, itself included. The search does not go into `inputs`. */
+/** What a value is computed from, itself included. The search stops at `inputs` and at shared objects. */
 export function sourcesOf(
   { interpreter, state }: OperationEvent,
   value: Value,
@@ -89,6 +89,7 @@ export function isMadeFrom(
   { data, counters }: Inputs,
 ): boolean {
   const { interpreter, state, payload = interpreter.values.undefined } = event;
+  // Records that contain the number of the attempt differ from call to call.
   if (sourcesOf(event, payload, data).some((source) => counters.has(source))) return false;
 
   const sources = sourcesOf(event, bodyOf(interpreter.values, event), data);
@@ -105,7 +106,7 @@ export function isMadeFrom(
     op === 'removed' &&
     list !== undefined &&
     sources.includes(list) &&
-    !isElement(list) &&
+    !isElement(list) && // an element of the input, such as `rows[i]`, is not the queue
     ownersOf(list).some(outlivesCall);
   if (error.invalidated.some(isDrained)) return false;
 
@@ -120,7 +121,7 @@ export function isMadeFrom(
 /**
  * Whether records that look the same have been fetched again: by a call such as `readFileSync(path)`, or by
  * an `await` in another attempt of a retry library. Such an `await` does not count if the records also hold a
- * whole parameter, as in `{ order, token: await getToken() }`.
+ * whole parameter, as in `{ order, token: await getToken() }`, and no element of an awaited list.
  */
 export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boolean {
   const { interpreter } = event;

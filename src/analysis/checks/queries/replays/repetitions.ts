@@ -36,6 +36,7 @@ import { DuplicateGuards, repeatedSendOf } from './duplicate-guards.js';
 import { isElement, isFetchedAgain, isMadeFrom, sourcesOf, valuesReadSince } from './record-sources.js';
 import { unchangedInputsOf } from './same-inputs.js';
 
+/** A send that repeats the work of a commit. */
 export interface Repetition {
   /** The error as it was when the work was started again. */
   readonly error: ErrorRecord;
@@ -197,6 +198,7 @@ export class Repetitions {
     commit: Commit,
   ): Repetition | undefined {
     const { interpreter, state, site, payload, invocation } = event;
+    // Only a send to the same topics in a new transaction can repeat the commit's work.
     if (!payload || !has(error, Status.Restarted) || !hasSameTopics(payload, origin)) return undefined;
     const sent = wholeObjectsIn(interpreter, [payload]);
     const mayHaveChanged =
@@ -211,12 +213,12 @@ export class Repetitions {
       if (hasOtherLiteralArguments(first, second)) return undefined;
 
       const atCall = caughtErrorAt(second, error);
-      if (!atCall || isInvalidated(payload, atCall)) continue;
+      if (!atCall || isInvalidated(payload, atCall)) continue; // not caught yet, or a loop has moved on
       if (this.#mayDependOnFailure(origin, atCall, [first.site, second.site])) continue;
       if (!sendsSameInputs(event, error, commit, { first, second, atCall })) continue;
 
       const elements = sourcesOf(event, payload).filter(isElement);
-      if (this.#isAnyStreamed(elements, newCalls)) continue;
+      if (this.#isAnyStreamed(elements, newCalls)) continue; // a stream gives the second call other ones
 
       const isPeriodic = (): boolean => isPeriodicCall(event, atCall, origin, elements.length > 0);
       return {

@@ -32,7 +32,7 @@ function unconverted(given: Value): Value {
     nameIn(value, 'built-in') === 'String' ||
     nameIn(value, 'method') === 'toString' ||
     value.op === 'template';
-  // The term of `String(id)` has `undefined` as its receiver, which is no operand.
+  // Leave out the `undefined` receiver in the term of `String(id)`, and the empty strings of a template.
   const [operand, other] = value.args.filter((arg) => arg.kind !== 'constant' || (arg.value ?? '') !== '');
   return isConversion && operand && !other ? unconverted(operand) : value;
 }
@@ -100,9 +100,9 @@ class Comparison implements Inputs {
 
   /** Compares constants and terms, and records a term as data or as a counter. */
   #areSameData(a: Value, b: Value): boolean {
-    // A value that is derived from an error changes the input.
+    // A value that is derived from an error changes the input, as in `publish(job, error.message)`.
     if (a.taint !== 0 || b.taint !== 0) return false;
-    // Another producer or function does not.
+    // Another producer or function does not change it, as in `publish(newProducer, job)`.
     if ([a, b].some((value) => value.kind === 'term' && isClientOrFunction(value))) return true;
     if (b.kind !== 'term') return a === b;
 
@@ -168,6 +168,7 @@ class Comparison implements Inputs {
     // Where the contents are not known, only the same object is the same input.
     if (!before || !now || now.kind === 'patch') return a === b;
     if (before.kind !== now.kind || before.prototype !== now.prototype) return false;
+    // The contents of a `new Promise`, or of the service that publishes, are no input of the records.
     if (now.kind === 'deferred' || (a === b && this.#isService(now))) return true;
     // Two lists or maps whose contents are only partly known may differ in the rest.
     if (now.isOpen && now.kind !== 'record' && a !== b) return false;

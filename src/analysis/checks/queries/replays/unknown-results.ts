@@ -32,7 +32,7 @@ export const calleePathOf = (interpreter: Interpreter, value: Value): string[] =
 export const isEncoded = (interpreter: Interpreter, value: Value): boolean =>
   looksLikeEncoding(calleePathOf(interpreter, value));
 
-/** Whether an instruction may get new data, as `await db.pending(shop)` does. */
+/** Whether a call may get new data, as `await db.pending(shop)` does. `await Promise.all(…)` gets none. */
 function mayFetch({ models }: Interpreter, { code, fn, users }: Node): boolean {
   if (code.op !== 'call' || code.isDiscarded) return false;
   // `Order.encode(order).finish()` encodes too.
