@@ -66,9 +66,7 @@ export interface RuleParts<
   readonly candidates?: (context: FixContext) => readonly Candidate<NoInfer<FixIds>>[];
 }
 
-/**
- * An ESLint rule, with the extra members through which the command line gets its findings and their texts.
- */
+/** An ESLint rule, with extra members through which the command line gets its findings and their texts. */
 export type Rule = TSESLint.RuleModule<string, Options, RuleDocs> & {
   readonly name: string;
   readonly kinds: readonly FindingKind[];
@@ -126,7 +124,7 @@ export function createRule<
           for (const finding of findings) {
             const offer = offers?.get(finding);
             const described = finding.describedAs ?? finding;
-            // `offerFor` may be asked with either of the two findings.
+            // `offerFor` may get this finding, or the one that its message describes (`describedAs`).
             if (offer) offered.set(finding, offer).set(described, offer);
             const { fix = null, suggest = [] } = offer ?? {};
 

@@ -44,9 +44,7 @@ function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' 
   }
 }
 
-/**
- * The advice to recover, which follows the first sentence of the help. Empty if the code recovers already.
- */
+/** The advice to recover, after the first sentence of the help. Empty if the code recovers already. */
 function thenRecover(finding: Finding): Advice {
   if (finding.isRecovered) return '';
   // A consumer is told to exit, which cannot be left to a caller.

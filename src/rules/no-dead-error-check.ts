@@ -32,6 +32,7 @@ function messageOf(
   if (property === 'throws') {
     return { messageId: 'throws', data: { advice: advice ?? tableAdvice(finding, spelling) } };
   }
+  // Some errors match the test, but an earlier test has taken them all.
   if (shadowed && missing === undefined) {
     return {
       messageId: 'shadowed',

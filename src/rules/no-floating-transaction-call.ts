@@ -23,7 +23,7 @@ const MESSAGE_IDS = {
 
 const ITERATION = /^(?:forEach|map|flatMap|filter|some|every|from)$/;
 
-/** Where to put the `await`. One before `items.map(async …)` does not wait for the callback. */
+/** Where to put the `await`. `await items.map(async …)` would not wait for the calls in the callback. */
 function howToWait({ node, offender, remote }: Finding): string {
   // The report is at the client's call itself, or at a call into another file.
   if (node === offender || remote) return 'Await it';
@@ -82,8 +82,7 @@ export const noFloatingTransactionCall = createRule({
   kinds: ['floating'],
   message(finding) {
     const { client, operation, hasRunner, detail } = finding;
-    // A runner waits for its callback's calls before it commits, so nothing is pending; only the error is
-    // lost.
+    // A runner waits for its callback's calls before it commits, so only the error is lost.
     const id = hasRunner && detail === 'before-end' ? 'dropped' : MESSAGE_IDS[detail];
     const advice = hasRunner
       ? 'Catch that error in the callback, and act on its `outcome`.'

@@ -42,7 +42,7 @@ function adviceAfterAbort(finding: Finding): Advice {
   );
 }
 
-/** Whether a call ends a transaction a second time. The usual advice, to call it earlier, would be wrong. */
+/** Whether a call ends a transaction again. Advice to make it earlier could turn an abort into a commit. */
 const isSecondEnd = ({ detail, operation }: Finding): boolean =>
   detail === 'ended' && (operation === 'commit' || operation === 'abort');
 

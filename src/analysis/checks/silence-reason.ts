@@ -48,9 +48,7 @@ export interface SilenceReason {
   readonly at: Location;
 }
 
-/**
- * The reason with the code that causes it. Undefined without a place, so `condition && site` may be passed.
- */
+/** The reason and the code that causes it. Undefined without a place, as when `condition && site` fails. */
 export const silenceReasonAt = (
   place: Site | Location | false | undefined,
   reason: SilenceKind,

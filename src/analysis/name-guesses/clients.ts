@@ -23,7 +23,10 @@ export const looksLikeOtherProduct = (name: string): boolean =>
   (/pulsar|jms|stomp|rabbit|amqp|(?:active|rocket|ibm).?mq|artemis|solace|service.?bus/i.test(name) ||
     /(?:sql|mongo|postgres|redis)(?!\w*producer)/i.test(name));
 
-/** A `kafkaOutboxSession` is not Kafka's either, unless the calls on it show that it is. */
+/**
+ * A `kafkaOutboxSession` is not Kafka's either, unless the calls on it show that it is. `mq` excludes AutoMQ,
+ * which speaks Kafka's protocol.
+ */
 export const looksLikeOtherSystem = (name: string): boolean =>
   looksLikeOtherProduct(name) ||
   /(?:session|queryRunner|db|database|repository|store|outbox)$|(?<!auto)mq|sql|mongo|redis|sqs/i.test(name);

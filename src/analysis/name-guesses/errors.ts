@@ -11,14 +11,17 @@ export const looksLikeKafkaErrorTest = (words: string, seesOtherErrors: boolean)
   /fenc|abortable|requires?_?abort|epoch/i.test(words) ||
   (!seesOtherErrors && /timed?.?out|retr[iy]able|fatal/i.test(words));
 
-/** A package's `isString(error)` only tests the error, and does not handle it. This can add a report. */
+/** A package's `isString(error)` only tests the error. This can add a report of a swallowed error. */
 export const looksLikeTypeTest = (libraryName: string): boolean =>
   /:is(?:Error|String|Number|Nil|Object)$/.test(libraryName);
 
 const CLASSIFIERS =
   /^(?:classify|categori[sz]e|(?:get)?(?:error)?category(?:of)?)(?:kafka)?(?:error|exception)?$/i;
 
-/** `isAbortable(error)` and `classify(error)` only test the error too. This can add a report. */
+/**
+ * `isAbortable(error)` and `classify(error)` only test the error too. `isFatal(error)` names no exception, so
+ * it stays unknown code, which may handle the error. This can add a report of a swallowed error.
+ */
 export const looksLikeClassifier = (name: string): boolean =>
   /^is[A-Z]/.test(name) ? exceptionNamedBy(name) !== undefined : CLASSIFIERS.test(name);
 
@@ -29,13 +32,15 @@ export const errorAskedFor = (path: readonly string[], argument = ''): string | 
     : undefined;
 
 /**
- * The Java exceptions that a name may mean: `any` for `KafkaProtocolError`, undefined for `ValidationError`.
+ * The Java exceptions that a name may mean. With `any`, as for `KafkaProtocolError`, every error may pass a
+ * test for the name. Undefined means that the name suggests no Kafka error, as `ValidationError` does.
  */
 export type Exceptions = readonly string[] | 'any' | undefined;
 
 export const ABORTABLE = /abortable|(?:requires?|must|needs?).?abort|abort.?required/i;
 /** The first pattern that matches decides. */
 const EXCEPTIONS_BY_WORDS: readonly (readonly [RegExp, Exceptions])[] = [
+  // `NonRetriableError` says only what the error is not. It must not match the word's own pattern below.
   [/(?:no[nt].?|un)(?:abortable|retr[iy]able|recoverable)/i, 'any'],
   [ABORTABLE, ['TransactionAbortableException']],
   [/time[d_ -]*out|deadline/i, ['TimeoutException']],
@@ -48,7 +53,7 @@ const EXCEPTIONS_BY_WORDS: readonly (readonly [RegExp, Exceptions])[] = [
 const CLIENT_WORDS =
   /kafka|broker|produce|protocol|leader|coordinator|replica|deliver|send|publish|transaction|txn|fatal/i;
 const MESSAGING_WORDS = /event|stream|messag|bus\b/i;
-/** Words that suggest another system, as in `DatabaseTimeoutError`. */
+/** Words that suggest another system, as in `DatabaseTimeoutError`. `Deadlock` and `Clock` do not count. */
 const OTHER_SYSTEM_WORDS = /database|db(?![a-z])|sql|query|mongo|redis|http|fetch|(?<![a-z])lock/i;
 
 /**
@@ -73,12 +78,10 @@ export function exceptionsSuggestedBy(spelling: string, origin = ''): Exceptions
   return suggested ?? (isOfClient ? 'any' : undefined);
 }
 
-/**
- * Finds "abortable", unless negated, in a text that code searches for, as in `includes('abortable state')`.
- */
+/** Finds "abortable" in a search such as `includes('abortable state')`, but not in "non-abortable". */
 export const ABORTABLE_TEXT = /(?<!no[nt].{0,4}|un)abortable/i;
 
-/** The category that the words of a test suggest. */
+/** The category that the words of a test suggest. The first match decides; `nonRetriable` matches none. */
 export const CATEGORY_WORDS: readonly (readonly [RegExp, Category | 'before-send'])[] = [
   [/queue.?full/i, 'before-send'],
   [/abort/i, 'producer-abortable'],

@@ -6,13 +6,16 @@ const isQuery = (nameOrQuery: string): boolean => /\s/.test(nameOrQuery);
 
 /**
  * `await mutex.acquire()` and `await takeLease()` may wait for a lock. This can remove a report of
- * overlapping transactions.
+ * overlapping transactions. The words `block` and `clock` do not count.
  */
 export const looksLikeLock = (name: string): boolean =>
   /^(?:wait|take|once|setnx)$|^waitFor/i.test(name) ||
   wordsIn(name).some((word) => /(?<![bc])lock|^acquire$|mutex|semaphore|^leases?$/.test(word));
 
-/** A call with the argument `'SELECT pg_advisory_lock(1)'`, or Redis's `'NX'`, may wait for a lock too. */
+/**
+ * A call with the argument `'SELECT pg_advisory_lock(1)'`, or Redis's `'NX'`, may wait for a lock too.
+ * `block`, `clock`, `-lock` and `locked` do not count, nor does `FOR UPDATE SKIP LOCKED`, which never waits.
+ */
 export const looksLikeLockArgument = (text: string): boolean =>
   /(?<![bc-])lock(?!ed)|\bNX\b|FOR UPDATE(?! SKIP)/i.test(text);
 
@@ -34,7 +37,7 @@ export const looksLikeReading = (nameOrQuery: string): boolean =>
   /^(?:find|get|read|readdir|load|fetch|select|where|first|count|list|stat|json|text|parse|validate|verify)$/.test(
     wordsIn(nameOrQuery)[0] ?? '',
   ) &&
-  !/And[A-Z]|OrCreate/.test(nameOrQuery) &&
+  !/And[A-Z]|OrCreate/.test(nameOrQuery) && // `findOneAndUpdate` and `findOrCreate` also write
   (isQuery(nameOrQuery) || !looksLikeLock(nameOrQuery));
 
 /**

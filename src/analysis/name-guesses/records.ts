@@ -17,7 +17,7 @@ export function looksLikeEncoding(path: readonly string[]): boolean {
   const words = wordsIn(name).filter((word) => word !== 'async' && word !== 'sync');
   return (
     [words[0], words.at(-1)].some((word = '') => ENCODING_VERBS.test(word)) ||
-    /^to(?!Array|List|Promise)[A-Z]|[sS]chema(?:Id)?$/.test(name) ||
+    /^to(?!Array|List|Promise)[A-Z]|[sS]chema(?:Id)?$/.test(name) || // `cursor.toArray()` may fetch
     (/registry/i.test(owner) && /^(?:id|register|getRegistryId\w*)$/.test(name))
   );
 }

@@ -13,7 +13,7 @@ export const looksLikeCatchingWrapper = (name: string): boolean => /async|catch|
 export const looksLikePlatformHandler = (name: string, exported: readonly string[]): boolean =>
   /^(?:handler|lambdaHandler|POST|PUT|PATCH|DELETE)$/.test(name) && !exported.includes('command');
 
-/** A server calls an exported `(req, res)` function for each request. A `next` parameter rules it out. */
+/** An exported `(req, res)` function is a route. One with `next` is not: that may lead to unseen code. */
 export const looksLikeRoute = (parameters: readonly (string | undefined)[]): boolean =>
   /^_?req(?:uest)?,res(?:ponse)?$/.test(parameters.join());
 

@@ -5,5 +5,5 @@
  * send a record, unlike `res.status(500).sendFile(page)`. This can turn an autofix into a suggestion.
  */
 export const looksLikeSend = (receiver: string, method: string): boolean =>
-  /^(?:send|produce(?!r))/.test(method) &&
+  /^(?:send|produce(?!r))/.test(method) && // `kafka.producer()` sends nothing
   !/^(?:res|response|reply|process)(?:\.(?:status|code)\(\w+\))?$/.test(receiver);

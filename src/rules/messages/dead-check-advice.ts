@@ -59,7 +59,7 @@ function spellingAdvice(finding: Finding, { field, name, on }: ErrorSpelling, pr
 const checkFlagAdvice = (finding: Finding, flag: string): string =>
   isChecked(finding, flag) ? alreadyChecks(`\`${flag}\``) : `Check \`${flag}\`.`;
 
-/** Advice for a check whose branch retries or recovers. Only correcting such a check would be wrong. */
+/** Advice for a check whose branch retries or recovers. It is wrong, or not enough, to correct that check. */
 export function branchAdvice({ detail }: Finding): string | undefined {
   if (detail === 'repeats') {
     return 'Remove the check instead of correcting it: the retry that it guards would be wrong.';

@@ -77,7 +77,7 @@ function errorsToRecoverFrom(situation: Situation): string {
   const errors = keepsProducerAfterAbort(situation)
     ? 'Abort only after TransactionAbortableException. After any other error, or a failed abort,'
     : 'After any error, even from the begin or the abort,';
-  // Otherwise one malformed request would end the server.
+  // If the advice is to exit after any error, one malformed request would end the server.
   const mayExit = remediesOf(recoveryAction(situation)).includes('exit');
   return situation.catchesBadRecords && mayExit ? `Handle invalid input before the begin. ${errors}` : errors;
 }

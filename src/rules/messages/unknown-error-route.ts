@@ -21,8 +21,8 @@ function valueOf(condition: TSESTree.Node, decisions: readonly Decision[]): bool
 }
 
 /**
- * `noDefault` if unknown errors take none of the branches. `wrongBranch` if they take one, as in `switch
- * (ACTIONS[error.type] ?? 'abort')`, where a `default` would never run.
+ * `noDefault` if unknown errors take none of the branches. `wrongBranch` if they take one, as in
+ * `switch (ACTIONS[error.type] ?? 'abort')`, where a `default` would never run.
  */
 export function routeOfUnknownErrors({
   node,

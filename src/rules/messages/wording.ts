@@ -122,9 +122,7 @@ export function ifResumable({ client }: Finding): string {
   return test === undefined ? 'after a timeout' : `if \`${test}\``;
 }
 
-/**
- * How to tell the caller of a failure. In a timer, the whole run must end, or it marks the records as sent.
- */
+/** How to pass a failure on. A timer's run must end altogether, or it would mark the records as sent. */
 export const passFailureOn = (finding: Finding, rethrow?: string): string =>
   finding.isLastHandler
     ? 'end the whole run without marking its records as sent'

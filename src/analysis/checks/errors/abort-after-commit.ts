@@ -22,7 +22,7 @@ import { callFrom } from '../queries/places.js';
 const isAfterCommit = ({ table, origins }: ErrorRecord): boolean =>
   table ? table.operation === 'commit' : origins.some(({ commit }) => commit);
 
-/** Whether an error certainly gets here, and does not come from the begin of another transaction. */
+/** Whether an error gets here without a doubt, and does not come from the begin of another transaction. */
 const isCertainAndNotFromBegin = (error: ErrorRecord): boolean =>
   certainOrigins(error).length > 0 && error.table?.operation !== 'begin';
 
@@ -31,6 +31,7 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
   return {
     operation(event) {
       const { state, site, operation, session, client } = event;
+      // The transaction's state is not known once unknown code has got it, or its producer is closed.
       if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
 
       // The error whose handler makes this abort: the last one that does not come from an earlier abort.

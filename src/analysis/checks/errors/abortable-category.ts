@@ -34,6 +34,7 @@ export const abortableCategory: Check = (context) => {
       const abortableOperands = operands.filter((operand) => constantTextOf(operand) === ABORTABLE).length;
       if (!site || abortableOperands === 0) return;
       const error = errors.at(-1);
+      // The comparison must follow a failed abort, whose error a handler has caught.
       if (error?.table?.operation !== 'abort' || !has(error, Status.Caught)) return;
 
       // Both sides are `producer-abortable`, so the comparison is true on this path.

@@ -83,7 +83,7 @@ export function judgeAbortableTest(
 ): void {
   const { site, question, record, origins } = test;
   const origin = origins.get('abort');
-  // In this calling context, only the errors of an abort may reach the test.
+  // Skip the test unless, in this calling context, the errors of an abort are the only ones that reach it.
   if (!origin?.call || origins.size > 1) return;
 
   const others = otherOriginsOf(test);

@@ -48,7 +48,7 @@ export const commitAfterFailedSend: Check = (context) => {
 
   /** Reports a record that a full local queue has refused, unless it is sent again before the commit. */
   function reportFullQueue({ site, session }: OperationEvent, error: ErrorRecord, table: VariantTable): void {
-    if (session.isEscaped) return;
+    if (session.isEscaped) return; // unknown code may have sent the record again
     for (const origin of certainOrigins(error, table.beforeSend)) {
       // Errors other than a full queue take this path too, and `judgeCommit` has made it a suspect for those.
       if (overlap(origin.pathMask ?? 0n, sentVariants(table))) continue;
@@ -65,7 +65,7 @@ export const commitAfterFailedSend: Check = (context) => {
 
   /** After an abort, the commit commits nothing. It fails with a new error, which hides the original one. */
   function reportHiddenError(commit: Site, error: ErrorRecord, table: VariantTable): void {
-    if (has(error, Status.Surfaced)) return;
+    if (has(error, Status.Surfaced)) return; // other code has seen the original error
     for (const origin of certainOrigins(error, table.raised & maskOf(table, 'application-recoverable'))) {
       reportError(context, origin, {
         kind: 'swallowed',

@@ -54,7 +54,7 @@ function isDead(record: TestRecord, seesAll: boolean): boolean {
 function mayGetOtherErrors(interpreter: Interpreter, { site, contexts, origins }: TestRecord): boolean {
   const fn = namedFunctionAround(interpreter, site);
   const isInHandler = [...origins.values()].every(({ handler }) => handler && contains(handler.at, site.at));
-  // The errors of a `catch` depend on the callers only if these supply the code that fails.
+  // The errors of a `catch` depend on the callers only if they supply its code, as in `try { await fn(); }`.
   if (isInHandler && !(fn && callsParameter(fn))) return false;
   return !fn || hasUnseenCallers(interpreter, fn, contexts);
 }
@@ -126,7 +126,7 @@ export function reportDeadTests(
       mayGetOtherErrors(interpreter, record) || getsApplicationErrors(interpreter, record);
 
     const [origin] = record.origins.values();
-    if (!origin?.call) continue;
+    if (!origin?.call) continue; // no operation's error reaches the test
     const { client, operation } = origin.call.table;
     if (mayAskForOtherError(context, record, client) || !isDead(record, seesAll)) continue;
 

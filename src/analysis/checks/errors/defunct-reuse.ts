@@ -79,7 +79,8 @@ export const defunctReuse: Check = (context) => {
         if (relation === 'other-work') {
           reportUse(error, session.begin ?? site, 'reused');
         } else if (relation === 'same-work') {
-          // Other retries of the same records are left to futile-retry.ts.
+          // A retry is reported here only after a send that breaks the producer. futile-retry.ts has the
+          // rest.
           reportUse(error, session.begin ?? site, 'reused', sequenceBreakingVariants);
         } else if (
           relation === 'continuation' &&

@@ -36,6 +36,7 @@ function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {
  * returned if the retry is already reported as futile.
  */
 function endlessVariants(error: ErrorRecord, table: VariantTable, site: Site): bigint {
+  // A loop or recursion repeats the call. A counter, or a test such as `if (isStopping) break`, is a limit.
   const isRepeated = error.loop !== undefined || error.origins.some((origin) => origin.site.at === site.at);
   if (!isRepeated || has(error, Status.Bounded) || error.bound) return 0n;
   if (table.operation === 'init' || table.operation === 'begin') return table.raised;

@@ -43,10 +43,11 @@ export const halfRecovery: Check = (context) => {
     if (operation !== 'begin' || runner || !error.table || !has(error, Status.ClosedOrReplaced)) return;
 
     const defect = defectAt(event, error);
-    // Only a producer whose creation was seen is judged, and only on a path where nothing else has failed.
+    // Judge only a producer whose creation was seen, and only if nothing else has failed on the path.
     if (!defect || state.errors.length > 1 || !creationSiteOf(producer)) return;
 
     const origins = certainOrigins(error, lastingVariants(error.table));
+    // If the value stands for several producers, as in a pool, this begin may get a working one.
     if (origins.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
     for (const origin of origins) suspects.push({ error, origin, begin: site, defect });
   }
@@ -56,7 +57,7 @@ export const halfRecovery: Check = (context) => {
       for (const error of event.state.errors) if (has(error, Status.Caught)) noteIfBroken(event, error);
     },
     nextCall(event, errors) {
-      if (behaviourOf(interpreter.entry).passesErrorsOn) return;
+      if (behaviourOf(interpreter.entry).passesErrorsOn) return; // other code gets a queue's errors
       for (const error of errors) noteIfBroken(event, error);
     },
     finish() {

@@ -60,6 +60,7 @@ export const hiddenFailure: Check = (context) => {
   const judge = (exit: Exit, error: ErrorRecord): void => {
     const { table } = error;
     const session = unendedSession(exit.state, error);
+    // Judge only a failed send or commit, whose transaction this path has begun and certainly not ended.
     if (!table || table.operation === 'abort' || !session?.begin || session.doubt) return;
     if (!isDropped(interpreter, exit, error)) return;
     // The transaction is returned or stored in a field, where other code can see that it has not ended.

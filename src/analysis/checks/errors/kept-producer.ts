@@ -36,16 +36,14 @@ export const keptProducer: Check = (context) => {
    * with the place where that runner is created.
    */
   const reusedByFactory = new Map<Value, Site>();
-  /**
-   * For each failed operation, whether every path on which nothing else fails replaces the producer or exits.
-   */
+  /** For each failed operation, whether its paths without a second error all replace the producer or exit. */
   const isRecovered = new Map<Site, boolean>();
   /** The errors of the paths on which an entry point throws. */
   const thrown = new Set<ErrorRecord>();
 
   function noteWhetherSoleErrorRecovers(exit: Exit): void {
     const [error, otherError] = exit.state.errors;
-    // A `side` exit only ends a listener that the analysis has run ahead of time.
+    // A `side` exit is the end of a listener that ran in the middle of this path, not of the entry point.
     if (!error?.table || otherError || exit.kind === 'side') return;
 
     for (const { site } of certainOrigins(error, lastingVariants(error.table))) {
@@ -70,7 +68,7 @@ export const keptProducer: Check = (context) => {
     },
     operation({ runner, producer, site }) {
       const creation = creationSiteOf(producer);
-      // Look for a runner whose producer was created outside of it, and so not by a call of its factory.
+      // Look for a runner whose factory returns an existing producer, as `() => sharedProducer` does.
       if (!runner?.site || !creation || creation.chain.some(isInRunner)) return;
 
       const isInLintedFile = runner.site.at.file === interpreter.project.linted.file;
@@ -110,8 +108,7 @@ export const keptProducer: Check = (context) => {
           kind: 'defunct-reuse',
           ...causeOf(suspect),
           site: begin,
-          // No handler has swallowed the error if the entry point throws, even if it throws the abort's
-          // error.
+          // If the entry point throws, even the abort's error instead of this one, no handler is blamed.
           swallowedBy: thrown.has(error) ? undefined : swallowingHandlerOf(error, origin),
           onlyLogsAndResponds: context.fates.onlyLogsAndResponds(origin),
           producer: producerKeyOf(error.producer),

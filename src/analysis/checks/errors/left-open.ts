@@ -126,8 +126,8 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
 
     const elsewhere = operationsWithoutBegin.get(producer);
     if (elsewhere?.has('close') && !withHandle.has(found.call)) return true;
-    if (elsewhere?.has('abort')) return true;
-    // After a failure, a caller may use the abort that other paths reach. Otherwise it needs a commit.
+    if (elsewhere?.has('abort')) return true; // as in a `rollBack()` method
+    // A transaction that has failed needs an abort, so one on any path counts. Any other needs a commit.
     return hasFailed ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
   }
 
@@ -139,7 +139,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
       if (operation !== 'begin') return;
 
       if (method.returns === 'this' && !invocation.code?.isDiscarded) withHandle.add(site);
-      // A call that has not been awaited yet may still end the open transaction.
+      // This is a second begin. A call that has not been awaited yet may still end the first transaction.
       if (!isOpen(state, session) || state.pending.length > 0) return;
       const found = reportOf(session, 'again', site, state.errors[0]);
       if (found) reports.push(found);

@@ -77,6 +77,7 @@ export const redelivery: Check = (context) => {
       const precaution = silenceReasonAt(useOfClientMember(interpreter, PRECAUTIONS, functions), 'rewind');
 
       for (const { origin, entry } of suspects) {
+        // Only a transaction that has the consumer's offsets, and sends records, can duplicate its output.
         const hasRecords = origin.payloads.length > 0 || givenToUnknownCode.has(origin.begin);
         if (!withOffsets.has(origin.begin) || !hasRecords) continue;
         reportError(context, origin, {

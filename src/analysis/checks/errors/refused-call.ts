@@ -120,6 +120,7 @@ const excludesUnknownError = ({ mask, pathMask = mask }: ErrorOrigin, table: Var
 /** Reports a begin after a failed abort has broken the producer. defunct-reuse.ts has the other failures. */
 function reportFailedAbort(context: CheckContext, call: LaterCall): void {
   const { event, error, table, isNextCall } = call;
+  // Only a begin in the same call of the entry point as the failed abort is reported.
   if (table.operation !== 'abort' || event.operation !== 'begin' || isNextCall) return;
 
   for (const origin of refusingOrigins(call, 'defunct')) {
@@ -176,7 +177,7 @@ export const refusedCall: Check = (context) => {
     const { table } = error;
     // The calls after a failed send have checks of their own.
     if (!table || table.operation === 'send') return;
-    if (event.runner || !isOnProducer(error, event.producer)) return;
+    if (event.runner || !isOnProducer(error, event.producer)) return; // a runner recovers by itself
 
     const call = { event, error, table, isNextCall };
     reportMissingAbort(context, call);
@@ -193,7 +194,7 @@ export const refusedCall: Check = (context) => {
       }
     },
     exit({ state, entry, site }) {
-      if (behaviourOf(entry).passesErrorsOn) return;
+      if (behaviourOf(entry).passesErrorsOn) return; // other code gets a queue's errors
       for (const error of state.errors) {
         // If the producer is an argument, the next call may get another.
         if (unendedSession(state, error) && !isArgument(error.producer, site)) unended.add(error);

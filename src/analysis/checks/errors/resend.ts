@@ -96,7 +96,7 @@ function reportFurtherSend(
   const { interpreter } = context;
   const { site } = event;
   if (!error.table || !mayBeRetriedBySend(event, error)) return;
-  if (relationOf(error, event) !== 'continuation') return;
+  if (relationOf(error, event) !== 'continuation') return; // a known retry, or another transaction
 
   // An undecided test may select only the application's own errors, after which the transaction can go on.
   const mayBeApplicationError = ({ doubt, handler }: ErrorOrigin): boolean =>
@@ -137,7 +137,7 @@ function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
  */
 function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
   if (!payload || hasFlag(payload, Flag.Counter) || has(error, MAY_RESUME)) return true;
-  // The path has taken the next input, and the payload is fixed, so it cannot tell two inputs apart.
+  // In `for (const order of orders) await tx.send(PING)`, the same record is sent anew for the next input.
   return hasAdvanced(error) && payload.freshTerms.length === 0;
 }
 
@@ -213,7 +213,7 @@ export const resend: Check = (context) => {
     },
     branched(state, test, { loopExit }) {
       const testsProgress = test.kind !== 'constant' && hasFlag(test, PROGRESS | Flag.Shared);
-      if (loopExit || !testsProgress) return;
+      if (loopExit || !testsProgress) return; // a loop's own test skips no records
       const retried = errorsWhere(state, (error) => !!error.loop && !!failedCallAfterSends(error));
       mark(state, retried, MAY_RESUME);
     },

@@ -40,7 +40,7 @@ interface Skip extends Suspect {
 /** The recoveries that the listed errors reach and the suspect does not. */
 function skippedBy(suspect: Suspect): Recovery[] {
   const { error, origin, table, recovered, keptVariants } = suspect;
-  if (!recovered) return [];
+  if (!recovered) return []; // no error of this operation recovers, so none is listed
 
   // The unknown error may recover on other paths, and this path may then be infeasible. It is reported only
   // if it compares a counter, as in `if (++failures > 3)`, because both sides of such a test really occur.
@@ -121,6 +121,7 @@ function reportSkip(context: CheckContext, skip: Skip): void {
 export const skipsOf = oncePer((context: CheckContext): Skip[] => {
   const suspects = suspectsOf(context);
   return suspects.all.flatMap((suspect) => {
+    // A handler that does not test the error lists nothing, and one in a library model is not the user's.
     const skipped = skippedBy(suspect).filter(
       ({ handler }) => suspects.branchesIn(handler, suspect) && !isModelCode(handler.at),
     );

@@ -24,8 +24,8 @@ function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
   const { error, origin, table, isThrown } = suspect;
   // With librdkafka, an abort that succeeds shows that the producer still works.
   if (error.abort && profileOf(table.client).behaviour.refusesAbortWhenFatal) return false;
-  // An unknown caller may exit after a throw. Not so if the owner also throws after it has replaced the
-  // producer: the function then expects to be called again.
+  // If the suspect's error is thrown, an unknown caller may exit. But an owner that replaces the producer and
+  // then throws shows that the function expects to be called again.
   const mayEndInCaller = isThrown && !owner.throws;
   const isCertain = origin.doubt === undefined && recoveriesOf(suspect).length === 0;
   return isInTransaction(error) && owner.origin.site !== origin.site && isCertain && !mayEndInCaller;

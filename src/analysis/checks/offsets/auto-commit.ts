@@ -72,7 +72,7 @@ export const autoCommit: Check = ({ interpreter, report }) => {
     if (!consumer) return;
 
     const option = autoCommitIn(interpreter, state, args.slice(0, 1), placement.optionKeys);
-    // The call's option wins. Without one, the consumer's settings apply, and an explicit `true` is blamed.
+    // The call's option overrides the settings. If only the settings turn it on, the report goes to them.
     if (option !== 'absent') applySetting(consumer, option, site);
     else if (consumer.setting === 'on') applySetting(consumer, 'on', consumer.site ?? site);
     else applySetting(consumer, consumer.setting, site);
@@ -83,6 +83,7 @@ export const autoCommit: Check = ({ interpreter, report }) => {
     const running = consumersByHandler.get(interpreter.entry?.callee);
     if (running) offsetCalls.set(running, site);
 
+    // A setting is an object if it is given, and otherwise 'absent' or 'unknown'.
     const group = args[0] && settingIn(interpreter, state, args[0], ['consumerGroupId']);
     if (typeof group === 'object') offsetCalls.set(group.value, site);
 

@@ -73,10 +73,11 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
       const { begin, isEscaped } = event.session;
       if (operation === 'begin') return;
       if (operation === 'sendOffsets' || (operation === 'commit' && isEscaped)) {
-        // Unknown code that got the transaction may have sent them. Without a begin, record the producer.
+        // Unknown code that got the transaction may have sent offsets. If no begin was seen, note the
+        // producer.
         withOffsets.add(begin ?? producer);
       }
-      if (!begin || !state.isOnSuccessPath) return;
+      if (!begin || !state.isOnSuccessPath) return; // a send after an error may be a dead letter
       if (operation === 'commit') committed.set(begin, interpreter.coverage.current);
       if (operation === 'send' && !sends.has(begin) && derivesFrom(interpreter, invocation, isInput)) {
         sends.set(begin, event);

@@ -37,9 +37,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
   const offsets = new Map<Site | undefined, OperationEvent>();
   /** The error origins after which a path takes the next record. */
   const suspects: (AbortedOrigin & { readonly error?: ErrorRecord })[] = [];
-  /**
-   * The error origins with which a batch handler ends after it has called `resolveOffset` and then aborted.
-   */
+  /** The error origins with which a batch handler ends after a `resolveOffset` and then an abort. */
   const afterResolve: ErrorOrigin[] = [];
 
   const noteRewind = (state: State, at: Site, isSeek = false): void => {
@@ -77,7 +75,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
         noteRewind(state, site);
       }
     },
-    // A wrapper's consumer is not recognised, so any unknown method named `seek…` counts as a rewind.
+    // A wrapper's consumer is not recognised, so any unknown `seek…` method counts as a seek (`true`).
     calledUnknown(_callee, { state, site, code }) {
       if (code?.path.at(-1)?.startsWith('seek')) noteRewind(state, site, true);
     },
@@ -109,6 +107,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
       if (discarded && !fates.isStopping(state)) suspects.push(discarded);
     },
     finish() {
+      // The `resolveOffset` calls that precede an abort after which nothing may rewind the consumer.
       const earlyCalls = afterResolve
         .filter((origin) => !silenceReasonOf(origin))
         .flatMap((origin) => resolved.callBefore(origin, offsets.has(origin.begin)) ?? []);
@@ -119,7 +118,7 @@ export const missingRewind: Check = ({ interpreter, report, fates }) => {
 
       for (const { origin, abort, error } of suspects) {
         const sent = offsets.get(origin.begin);
-        if (!sent || !origin.handler) continue;
+        if (!sent || !origin.handler) continue; // the transaction has no offsets, or no handler went on
         report({
           ...about(sent),
           kind: 'missing-rewind',

@@ -32,7 +32,7 @@ const isListItem = (term: Term): boolean =>
 /** Whether a term keeps the value of an operand, as `` `${offset}` `` and `Number(offset)` do. */
 function keepsValue(term: Term): boolean {
   if (term.op === 'template') return term.args.length === 1;
-  // A `data` term is named by the keys of its object, so one without a name only wraps its items.
+  // A `data` term is named by its object's keys, so an empty name means a list, as in `[offset]`.
   return isConversion(term) || nameIn(term, 'data') === '';
 }
 
@@ -104,7 +104,8 @@ class ConsumedRecords {
   isAppended(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
     if (value.op === '+') {
-      // Without `values`, an object does not count as a record just because it has a `key` or a `value`.
+      // `true` asks for an offset that is still a string. Without `values`, a `key` or `value` is no
+      // evidence.
       return new ConsumedRecords().isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
     }
     return (isConversion(value) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg));

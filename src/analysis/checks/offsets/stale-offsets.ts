@@ -39,14 +39,15 @@ export const staleOffsets: Check = ({ interpreter, report }) => {
   const recordLoops = new Set<Site>();
 
   /**
-   * Whether code that was not executed may resolve the offsets: the call is in another file, or a function on
-   * the way to it mentions `resolveOffset`, although no path has called that.
+   * Whether code that was not executed may resolve the offsets: `sendOffsets` is in another file, or a
+   * function that leads to it mentions `resolveOffset`, although no path has called that.
    */
   function mayResolveUnseen(site: Site): boolean {
-    if (resolving.has(entrySiteOf(site))) return false;
+    if (resolving.has(entrySiteOf(site))) return false; // its `resolveOffset` was executed
     const { file, functions } = interpreter.project.linted;
     if (site.at.file !== file) return true;
 
+    // `depth > 0` leaves out the top level, which contains every name of the file.
     return functions.some(
       ({ at, names, depth }) =>
         depth > 0 && site.chain.some((call) => contains(at, call.at)) && names.has('resolveOffset'),

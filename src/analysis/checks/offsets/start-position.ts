@@ -51,8 +51,8 @@ export const startPosition: Check = ({ interpreter, report }) => {
       if (event.name === 'addConsumer') added.set(event.invocation.args[0], event);
     },
     exit({ kind, entry, state }) {
-      // The process exits, or its top level ends. What an exported function throws is left to its callers. A
-      // `side` exit only ends a listener that the analysis has run ahead of time.
+      // The process exits, or its top level ends. An exported function's error is left to its callers, and a
+      // `side` exit is only the end of a listener that ran in the middle of a path.
       const endsProcess = kind === 'exit' || (entry.kind === 'module' && kind !== 'side');
       if (streams.size === 0 || !endsProcess) return;
       for (const { origins, loop } of state.errors) {

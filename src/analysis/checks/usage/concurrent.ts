@@ -44,8 +44,7 @@ function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEven
   const creation = producer.kind === 'term' ? producer.site : undefined;
   if (creation && pending.some(({ site }) => isWithin(creation, site))) return false;
 
-  // Look for a pending call of a function, such as `transact(record)`, that contains a begin on this
-  // producer.
+  // Look for a pending call, such as `transact(record)`, with a begin on this producer inside it.
   return pending.some(
     ({ call, site, promise }) =>
       promise.kind === 'promise' &&
@@ -82,6 +81,7 @@ class Consumers {
   /** The consumers that were started while another one was running. */
   readonly #later = new Set<Value>();
 
+  /** Records a call such as `run({ eachMessage })`. A consumer started after a stop only replaces another. */
   start({ receiver, invocation: { state, args } }: ClientCall, isAfterStop: boolean): void {
     const [options] = args;
     if (!options || !state.isOnSuccessPath) return;
@@ -107,7 +107,7 @@ class Consumers {
 
 export const concurrent: Check = ({ interpreter, report, fates }) => {
   const found = new Map<Site, CheckReport>();
-  /** For each begin, the first reason that any path has found why its transactions may not overlap. */
+  /** For each begin, why its transactions may not overlap after all: the first reason found on any path. */
   const silenceReasons = new Map<Site, SilenceReason | undefined>();
   const producers = new Map<Site, Value>();
   /** The transactional id of each producer whose id is a constant. */
@@ -119,6 +119,7 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
   function overlapOf(event: OperationEvent): DetailOf<'concurrent'> | undefined {
     const { producer, state, site, runner } = event;
     const { overlap } = behaviourOf(interpreter.entry);
+    // A runner queues its calls, so these need not be awaited in turn.
     if (!runner && hasUnawaitedTransaction(event)) return 'calls';
 
     const isShared = !isPerInvocation(runner ?? producer, entrySiteOf(site));
@@ -146,7 +147,7 @@ export const concurrent: Check = ({ interpreter, report, fates }) => {
     },
     operation(event) {
       const { operation, state, site, producer, client } = event;
-      // Only the begins of paths without an error are judged.
+      // Judge a begin only on the paths where nothing has failed.
       if (operation !== 'begin' || state.errors.length > 0) return;
       silenceReasons.set(site, silenceReasons.get(site) ?? locks.lockBefore(state, site));
       const detail = overlapOf(event);

@@ -30,7 +30,10 @@ import type { DetailOf } from '../finding-kind.js';
 /** Whether the promise is that of the client's own call, and not of a function around it. */
 const isDirect = ({ site, call }: Pending): boolean => site === call.site;
 
-/** Whether the promise is that of a function that runs a whole transaction, not one step of an open one. */
+/**
+ * Whether the promise is that of a function that runs a whole transaction, not one step of an open one. Such
+ * a function contains the begin, or its operation has no known begin, or is an init.
+ */
 const isWholeTransaction = (pending: Pending): boolean =>
   !isDirect(pending) &&
   (!pending.call.begin ||
@@ -61,7 +64,7 @@ function isDropped(interpreter: Interpreter, { state, kind, entry }: Exit, pendi
   if (isWholeTransaction(pending) && (isMain || userSite(call.site).at.file !== userSite(site).at.file)) {
     return false;
   }
-  // A path that throws because of another error need not wait for its sends.
+  // A path that throws because of another error need not wait for its sends, but must wait for its abort.
   if (
     kind === 'throw' &&
     call.table.operation !== 'abort' &&
@@ -166,7 +169,7 @@ export const floating: Check = ({ interpreter, report }) => {
       const pending = state.pending.find(({ promise }) => promise === receiver);
       if (pending?.call.table.operation !== 'begin') return;
       // A wrapper may return a promise with further methods, such as Bluebird's `timeout()`. So report only
-      // the promise of a producer that the client itself has created, or a call of a client's method.
+      // if the producer's creation was seen (a `resource`), or if the method is one of a client's.
       const isNative = isDirect(pending) && nameIn(pending.call.producer, 'resource') !== undefined;
       if (isNative || CLIENT_METHODS.includes(fieldNameOf(callee) ?? '')) {
         reportFloating(pending, 'never-awaited', pending.call.site);
@@ -178,7 +181,7 @@ export const floating: Check = ({ interpreter, report }) => {
     },
     exit(exit) {
       reportUnhandledRejections(exit);
-      if (exit.kind === 'exit') return;
+      if (exit.kind === 'exit') return; // the process ends, so nothing continues after a failure
       for (const pending of exit.state.pending) {
         if (isDropped(interpreter, exit, pending) && !outliving(interpreter, exit).has(pending.promise)) {
           reportFloating(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);

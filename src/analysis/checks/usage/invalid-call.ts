@@ -54,7 +54,7 @@ function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
   }
 
   const hasOnlyKnownFields = !object.isOpen && !object.prototype;
-  if (shape.is === 'consumer') return hasOnlyKnownFields;
+  if (shape.is === 'consumer') return hasOnlyKnownFields; // a plain object literal is no consumer
   if (shape.is !== 'object') return shape.is === 'list';
 
   const isSet = (field: Value | undefined): boolean => field !== undefined && !isNullish(field);
@@ -152,6 +152,7 @@ function detailOf(event: ClientCall, usesGetter: () => boolean): DetailOf<'inval
   if (style === 'promise' && args.some(isFunction)) {
     return operation === 'begin' ? 'useless-callback' : 'ignored-callback';
   }
+  // A send and a close work without a callback.
   const needsCallback = style === 'callback' && operation !== 'send' && operation !== 'close';
   if (needsCallback && !rest && !callbackOf(event)) return 'no-promise';
 
@@ -201,8 +202,7 @@ export const invalidCall: Check = ({ interpreter, report }) => ({
       useOfClientMember(interpreter, transactionGettersOf(typeOf(client, type))) !== undefined;
     const detail = detailOf(event, usesGetter);
     const wrong = detail === undefined ? wrongArgument(event) : undefined;
-    // A library model, such as that of `promisify`, calls the method for the user, so `no-promise` is
-    // skipped.
+    // A library model, such as that of `promisify`, supplies the callback, so it gets no `no-promise`.
     if (detail !== undefined && !(detail === 'no-promise' && isModelCode(site.at))) {
       report({ kind: 'invalid-call', detail, site, client, operation, call: site });
     } else if (wrong) {

@@ -53,7 +53,7 @@ function longTimeouts(
     firstSetting(interpreter, state, settings, key),
   );
   const given = limits?.find((setting) => setting !== 'absent');
-  if (!limits || given === 'unknown') return [];
+  if (!limits || given === 'unknown') return []; // the client has no such limit, or it cannot be read
   const limit = given ? durationOf(given.value) : LONGEST_TRANSACTION;
 
   const problems: Problem[] = [];
@@ -201,7 +201,7 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
     const factsWithId = [...createdProducers.values()].flatMap((other) =>
       other.reviews[0]?.hasId ? other.facts : [],
     );
-    // The test that had one result where this producer was created, and the opposite for one with an id.
+    // The test, such as `isTransactional`, that had one result here and the other for a producer with an id.
     const mode = factsAtCreation.find(({ term, holds }) =>
       factsWithId.some((fact) => fact.term === term && fact.holds !== holds),
     );
@@ -255,7 +255,7 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
       );
       if (!isOnEveryPath) continue;
 
-      // Settings and a creation that are both in other files are reported at the begin.
+      // If the settings and the creation are both in other files, the report goes to the begin.
       const isRemote = at && !isInLintedFile(at) && !isInLintedFile(site.at);
       report({
         kind: 'invalid-producer',
@@ -285,6 +285,7 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
       if (method.operation !== 'begin' && method.operation !== 'init') return;
       if (mayGetReuseOptions(interpreter, call)) initialisedWithOptions.add(producer);
 
+      // An init shows transactions only if it is `initTransactions()`, and not a plain `connect()`.
       const isStart = method.operation === 'begin' || profileOf(client).behaviour.initialisedBy === 'init';
       if (!isStart || begins.has(producer)) return;
       if (!isOfOtherMode(producer, invocation.state, invocation.site)) begins.set(producer, invocation.site);

@@ -54,7 +54,7 @@ function isCreatedPrivately({ interpreter, producer, site }: OperationEvent): bo
     .map(({ fn }) => fn);
   const callsToCreation = producer.kind === 'term' ? (producer.site?.chain ?? []) : [];
   return callsToCreation.every(({ at, caller }) => {
-    // Skip the entry point, and any function that also leads to the send: they do not hand the producer out.
+    // Skip the entry point, and any function that also leads to the send: neither is such a getter.
     if (!caller?.caller || site.chain.includes(caller)) return true;
     const fn = functions.findLast((candidate) => contains(candidate.at, at));
     if (!fn) return false;
@@ -123,6 +123,7 @@ export const neverConnected: Check = ({ interpreter, report }) => {
         const fields = privateFieldsOf(interpreter, producer);
         const send = firstSends.get(producer);
         const isSetUpHere = inRoutes.has(producer) || (send !== undefined && isCreatedPrivately(send));
+        // Report only a producer that no other file can reach to connect it.
         const isPrivate = isSetUpHere ? !isExportedOrReturned(interpreter, producer) : fields.length > 0;
         if (!isPrivate) continue;
 

@@ -26,7 +26,7 @@ import { userSite } from '../queries/places.js';
 
 function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
   const { parallelSends } = profileOf(client).behaviour;
-  if (typeof parallelSends === 'string') return parallelSends === 'unsafe';
+  if (typeof parallelSends === 'string') return parallelSends === 'unsafe'; // in every release
   return !hasRelease(file, parallelSends.package, parallelSends.safeSince);
 }
 
@@ -50,6 +50,7 @@ const isInvariant = (value: Value): boolean =>
  * done.
  */
 function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean {
+  // An unknown value may be a queue, as in `await this.tail`, unless it is a client or a call's result.
   if (value.kind === 'term') return value.op !== 'resource' && !isCallResult(value);
   if (value.kind === 'object') return state.get(value)?.kind === 'deferred';
   // A promise that another function call has started, as in `await previousSend`.

@@ -74,7 +74,7 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
   /** Each runner that has a rival, with that rival. */
   const rivals = new Map<Runner, Runner>();
 
-  /** A runner that has never run takes the identity of its first argument, the factory of its producers. */
+  /** If no `run()` of a runner was seen, its identity is that of its first argument, the producer factory. */
   const identityOfRunner = (runner: Runner): string | undefined =>
     identities.get(identities.has(runner) ? runner : runner.args[0]);
   const isClosedByEntryOf = (runner: Runner, site: Site): boolean =>

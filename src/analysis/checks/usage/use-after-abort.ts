@@ -31,19 +31,13 @@ import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/error-relations.js';
 import { about, certainOrigins, type Check } from '../check.js';
 
-/**
- * Since its abort, the path has passed an undecided test that may detect the abort, as `if (this.isOpen)`.
- */
+/** Since its abort, the path has passed an undecided test that may detect it, such as `if (this.isOpen)`. */
 const GUARDED = newMark();
 
-/**
- * Since its abort, the path has passed any undecided test. That may guard a commit: `if (!signal.aborted)`.
- */
+/** Since its abort, the path has passed any undecided test. `if (!signal.aborted)` may guard a commit. */
 const TESTED = newMark();
 
-/**
- * Since its abort, the path has called unknown code that may throw or exit, as `redirect('/failed')` does.
- */
+/** Since its abort, the path has called unknown code that may throw or exit, such as `redirect('/')`. */
 const MAY_HAVE_LEFT = newMark();
 
 /** The path has aborted in a client's callback, and has awaited nothing since. */
@@ -61,8 +55,8 @@ const mayDetectAbort = (test: Term): boolean =>
   hasFlag(test, Flag.Local | Flag.Shared) || test.freshTerms.at(-1)?.op === 'call';
 
 /**
- * Whether a call may throw or exit, by the name in the code or in its package: `import { redirect as leave
- * }`.
+ * Whether a call may throw or exit, judged by its name in the code and by its name in its package. The two
+ * differ after `import { redirect as leave }`.
  */
 const mayLeave = (callee: Value, { code }: Invocation): boolean =>
   [code?.path ?? [], libraryNameOf(callee)?.split(/[:.]/).slice(1) ?? []].some((path) =>
@@ -71,9 +65,7 @@ const mayLeave = (callee: Value, { code }: Invocation): boolean =>
 
 const isAborted = ({ phase }: Session): boolean => phase === 'aborted' || phase === 'aborting';
 
-/**
- * Whether the path may have ended earlier: at an undecided test, or in unknown code that rethrows an error.
- */
+/** Whether the program may have left this path: at an undecided test, or in unknown code that rethrows. */
 const mayHaveThrown = ({ marks, errors }: State): boolean =>
   (marks & TESTED) !== 0 ||
   errors.some((error) => has(error, Status.Surfaced) || certainOrigins(error).length === 0);
@@ -127,6 +119,8 @@ export const useAfterAbort: Check = ({ interpreter, fates, report }) => {
 
   return {
     branched(state, test, { loopExit }) {
+      // Only undecided tests after an abort count, except a loop's own test and a test of the error
+      // (`taint`).
       if (loopExit || test.kind !== 'term' || test.taint !== 0 || !state.sessions.some(isAborted)) return;
       state.marks |= mayDetectAbort(test) ? TESTED | GUARDED : TESTED;
     },
