@@ -119,7 +119,7 @@ function exportNamed(source: Source, name: string): TSESTree.Node | undefined {
 export function definitionOf({ analysis, sourceCode, parse }: FixContext, { source, node }: Code): Code {
   const local = { source, node: resolved(source, node) };
   const name = importedNameOf(source, local.node);
-  if (!name || source !== sourceCode) return local;
+  if (!name || source !== sourceCode) return local; // only the linted file's imports are followed
 
   const specifier = importedFrom(source, local.node);
   const file = specifier && analysis.fileOf(specifier);

@@ -143,6 +143,7 @@ function effectsOfSyntax(asked: Code, node: TSESTree.Node, frame: Frame): Effect
 function effectsOfNew(source: Source, node: TSESTree.NewExpression): Effect[] {
   const global = globalPathOf(source, node.callee) ?? '';
   if (isRemovableBuiltIn(global)) return [];
+  // The constructor in `throw new PublishError(…)` is taken only to build the error.
   return global === 'Promise' || node.parent.type === T.ThrowStatement ? ['compute'] : ['unknown'];
 }
 

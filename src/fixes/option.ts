@@ -100,7 +100,7 @@ function withConsumer(
   found: Applicability,
 ): Applicability {
   const { kind, deadTest, isInConsumer } = context.finding;
-  if (!isInConsumer || deadTest) return found;
+  if (!isInConsumer || deadTest) return found; // no error reaches the code behind a dead test
 
   // Correcting a misspelt name makes a dead branch run, which may throw.
   const correctsName =
@@ -146,7 +146,8 @@ function withCallers(
     return { applicability: weakest(applicability, forRecovery) };
   }
 
-  // Analysing the callers is costly, so it is not done for what is an editor fix anyway.
+  // Verification can judge the callers only for a removed retry that adds no `throw`. That is costly, so it
+  // is not done for what is an editor fix anyway.
   return hasFixProperty(context.finding.kind, 'removes-retry') && !raisesAt && applicability.tier !== 'editor'
     ? { applicability, exposed: [context] }
     : { applicability: weakest(applicability, forCallers) };

@@ -62,6 +62,7 @@ export interface Declaration {
 function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined {
   const variable = variableOf(source, use);
   const [definition] = variable?.defs ?? [];
+  // A global has no declaration, other files may use an export, and the simplifier handles `catch (error)`.
   if (!variable || !definition || isDeclaredAsExport(variable) || definition.node.type === T.CatchClause) {
     return undefined;
   }
@@ -110,7 +111,7 @@ export function affectedBy(source: Source, change: Change): Declaration[] {
   const affected = new Map<TSESTree.Node, Declaration>();
   for (const node of nodesTouchedBy(source, change)) {
     if (node.type !== T.Identifier && node.type !== T.PrivateIdentifier) continue;
-    if (isKept(node, change) || written.has(node.name)) continue;
+    if (isKept(node, change) || written.has(node.name)) continue; // the use stays, or is written anew
     const found = variableAt(source, node) ?? privateMemberAt(source, node);
     if (found && isKept(found.name, change)) {
       affected.set(found.name, { ...found, uses: found.uses.filter((use) => isKept(use, change)) });

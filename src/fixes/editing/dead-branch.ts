@@ -58,7 +58,7 @@ export function decided(
       const [kept, other] = truth
         ? [parent.consequent, parent.alternate]
         : [parent.alternate, parent.consequent];
-      // `() => (test ? a() : b())` needs its parentheses no longer.
+      // `() => (test ? a() : b())` loses its parentheses, unless an object literal remains.
       const isBody =
         parent.parent.type === T.ArrowFunctionExpression && source.getFirstToken(kept)?.value !== '{';
       const range = isBody ? withParentheses(source, parent) : parent.range;
@@ -91,7 +91,7 @@ function withoutOperand(
 ): Removal | undefined {
   const other = whole.left === constant ? whole.right : whole.left;
   if (whole.operator === '??') return undefined;
-  // `true || other` and `false && other`
+  // The constant decides `true || other` and `false && other`. If `other` comes first, it must be pure.
   if ((whole.operator === '||') === truth) {
     return whole.left === constant || isPure(other) ? decided(source, whole, truth, isPure) : undefined;
   }
@@ -126,7 +126,7 @@ function withoutBranch(source: Source, node: TSESTree.IfStatement, truth: boolea
 
 function withoutCase(source: Source, node: TSESTree.SwitchCase): Removal | undefined {
   const whole = node.parent;
-  if (whole.cases.length === 1) return undefined;
+  if (whole.cases.length === 1) return undefined; // the `switch` would be left empty
   const before = whole.cases[whole.cases.indexOf(node) - 1];
   const comesFromAbove = before !== undefined && !before.consequent.some(alwaysLeaves);
   const colon = node.test && source.getTokenAfter(node.test, (token) => token.value === ':');

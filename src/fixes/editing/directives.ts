@@ -3,6 +3,7 @@ import { AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
 import type { Source } from '../candidate.js';
 import { isKept, type Change } from './change.js';
 
+/** The look-ahead keeps `eslint-disable` from matching `eslint-disable-next-line`. */
 const WIDE_DIRECTIVE =
   /^[\s*]*(?:(?:eslint-|oxlint-|tslint:)(?:disable|enable|env)(?![\w-])|eslint\s+\S+\s*:|@ts-(?:no)?check|biome-ignore-(?:all|start|end)|(?:istanbul|[cv]8) ignore (?:file|start|stop)|\/\s*<reference)/;
 const LINE_DIRECTIVE = /^\s*(?:(?:es|ox)lint-disable-(?:next-)?line|@ts-(?:ignore|expect-error))/;

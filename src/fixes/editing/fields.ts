@@ -2,9 +2,7 @@ import { enclosingClass } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
 
-/**
- * The declaration of `this.name`: a field of the enclosing class, or a parameter property of its constructor.
- */
+/** The declaration of `this.name` in its class: a field, or a parameter property of the constructor. */
 export function fieldOf(access: TSESTree.Node): TSESTree.Node | undefined {
   if (access.type !== T.MemberExpression || access.object.type !== T.ThisExpression) return undefined;
   const name = memberName(access);

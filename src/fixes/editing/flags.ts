@@ -39,6 +39,7 @@ function truthOf(
   const isFlag = (operand: TSESTree.Node): boolean => uses.includes(unwrapped(operand));
   const isAbsent = (known: Known): boolean => known === 'null' || known === 'undefined';
   if (isFlag(node)) return value === 'true' || value === 'result';
+  // `error?.retriable` is undefined if `error` is null or undefined.
   if (node.type === T.MemberExpression && node.optional && isFlag(node.object) && isAbsent(value)) {
     return false;
   }

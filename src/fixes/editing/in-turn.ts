@@ -46,6 +46,7 @@ function awaitedInTurn(
   return lines.slice(1);
 }
 
+/** The body of a callback as that of a loop. A `return` would leave the function around the loop. */
 function loopBody(source: Source, fn: FunctionNode, indent: string): Piece[] | undefined {
   const { body } = fn;
   if (body.type === T.BlockStatement && exitsOf(body.body).every(({ type }) => type !== T.ReturnStatement)) {
@@ -63,11 +64,12 @@ function asLoop(source: Source, call: TSESTree.Node, indent: string): Piece[] | 
   const { name, receiver } = calledMethod(call) ?? {};
   if (!receiver || (name !== 'map' && name !== 'forEach') || wrapped(call) !== call) return undefined;
   const [fn, thisArgument] = call.type === T.CallExpression ? call.arguments : [];
+  // In a loop, the `this` of a `function` callback would become that of the code around it.
   if (!fn || !isFunction(fn) || hasOwnThis(source, fn) || thisArgument) return undefined;
 
   const [item, index] = fn.params;
   const body = loopBody(source, fn, indent);
-  if (!item || index || !body) return undefined;
+  if (!item || index || !body) return undefined; // `for … of` has no index
   // The loop's variable is a `const`, and cannot have a type annotation.
   if (source.getDeclaredVariables(fn).some(isReassigned)) return undefined;
   const end = ('typeAnnotation' in item ? item.typeAnnotation?.range[0] : undefined) ?? item.range[1];

@@ -73,6 +73,7 @@ function logFunctionOf(context: FixContext, call: TSESTree.CallExpression): stri
     return isErrorLevel && call.arguments.length === 1 && call.arguments.every(isText) ? callee : undefined;
   }
   if (isErrorLevel) return callee;
+  // Replaces the last name, also before a final `?.`: `logger.info?.` becomes `logger.error?.`.
   return name === 'info' || name === 'debug' ? callee.replace(/\w+(?=(\?\.)?$)/, 'error') : undefined;
 }
 

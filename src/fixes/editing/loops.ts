@@ -55,7 +55,7 @@ export function alwaysEnds(
 ): boolean {
   const runs = (node: TSESTree.Node): boolean => !handlers.some((handler) => contains(handler, node));
   const setsFlag = (statement: TSESTree.Node, test: TSESTree.Node): boolean => {
-    const succeeds = handlers.some((handler) => contains(statement, handler));
+    const succeeds = handlers.some((handler) => contains(statement, handler)); // its `.catch()` is skipped
     const flag = flagFalsifying(source, statement, test, succeeds);
     const later = statementsAfter(statement).filter((next) => contains(code, next));
     const overwrites = (use: TSESTree.Node): boolean =>
@@ -101,6 +101,7 @@ export function entryConditionsOf(source: Source, loop: LoopNode): TSESTree.Node
 /** Turns a retry loop into `do … while (false)`, under an `if` with its entry conditions. */
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   const isOverUnknownList = 'right' in loop && resolved(source, loop.right).type !== T.ArrayExpression;
+  // Not for a loop that is the body of `if (…)` or of a label, or for `for (const item of unknownList)`.
   if (!statementListOf(loop) || isOverUnknownList) return undefined;
 
   const guard = entryConditionsOf(source, loop).flatMap((test, index) => [

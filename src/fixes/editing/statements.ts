@@ -82,6 +82,7 @@ export function endBefore(source: Source, offset: number): number {
 
 /** The end of the comments that finish the line of an offset; the offset itself if code follows. */
 export function endOfLineComments(source: Source, offset: number): number {
+  // Any block comments, then at most one line comment. The look-ahead requires the line to end there.
   const comments = /(?:[\t ]*\/\*(?:(?!\*\/).)*\*\/)*(?:[\t ]*\/\/.*)?(?=[\t ]*$)/my;
   comments.lastIndex = offset;
   return offset + (comments.exec(source.text)?.[0].length ?? 0);
@@ -153,6 +154,7 @@ export function prepended(
     const before = source.getTokenBefore(next)?.range ?? [start, start];
     const line = newline + indentAt(source, before[0]);
     const close = inserted(endOfLineComments(source, end), `${line}}`);
+    // The comment above the statement stays with it, so the new lines go above that comment.
     if (source.getCommentsBefore(next).length > 0 && isFirstOnLine(source, start)) {
       const text = [...lines, ''].join(newline + indentAt(source, start));
       return [inserted(before[1], ' {'), inserted(rangeWithComments(source, next)[0], text), close];

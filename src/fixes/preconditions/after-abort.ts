@@ -52,7 +52,7 @@ export function isResponse(source: Source, statement: TSESTree.Node, error: stri
   return isParameter(source, receiver);
 }
 
-/** Like {@link isResponse}, but a name is not enough: `deadLetters.send(batch)` has no HTTP status. */
+/** Like {@link isResponse}, but needs `next(error)` or an HTTP status, which `queue.send(batch)` lacks. */
 export function isCertainResponse(source: Source, statement: TSESTree.Node, error: string): boolean {
   const showsResponse = (node: TSESTree.Node): boolean =>
     node.type === T.CallExpression

@@ -38,7 +38,7 @@ function isLibraryMethod({ analysis, sourceCode }: FixContext, call: TSESTree.Ca
   const specifier = importedFrom(sourceCode, receiver);
   if (specifier === undefined) return globalPathOf(sourceCode, receiver) !== undefined;
 
-  const isPackageName = /^@?\w/.test(specifier);
+  const isPackageName = /^@?\w/.test(specifier); // unlike `./bus` or `~/bus`
   return isPackageName && analysis.fileOf(specifier) === undefined;
 }
 

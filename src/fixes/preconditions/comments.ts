@@ -26,9 +26,7 @@ export const outdatesComment = (source: Source, change: Change): boolean =>
     );
   });
 
-/**
- * Whether a change keeps the comment above an `if` whose test it removes. The comment may be about that test.
- */
+/** Whether a change removes the test of an `if`, but keeps the comment above, which may be about it. */
 export const orphansComment = (source: Source, change: Change): boolean =>
   nodesTouchedBy(source, change).some(
     (node) =>

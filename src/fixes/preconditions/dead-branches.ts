@@ -22,7 +22,7 @@ const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
 
 /**
  * Whether a caller can supply a producer in the place of the one whose creation was seen, as in
- * `this.producer = given ?? create()`.
+ * `this.producer = given ?? create()`. With the Java client's API, a fix relies on the error's name instead.
  */
 function acceptsOtherProducer({ analysis, finding, sourceCode }: FixContext): boolean {
   if (profileOf(finding.client).isJavaPort) return false;

@@ -77,7 +77,7 @@ function isPresentInVariable(context: FixContext, node: TSESTree.Node, base: TSE
   if (base !== node) return false;
 
   const init = initialiserOf(variable);
-  if (init) return init.range[1] <= node.range[0] && isNeverMissing(context, init);
+  if (init) return init.range[1] <= node.range[0] && isNeverMissing(context, init); // assigned earlier
   const isCaughtError = definition.node.type === T.CatchClause;
   return isCaughtError || isConsumerCallback(context.sourceCode, definition.name.parent);
 }

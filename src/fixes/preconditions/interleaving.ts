@@ -65,6 +65,7 @@ export function safetyOfAwait(context: FixContext, node: TSESTree.Node): Applica
   const upToNext = next ? after.slice(0, after.indexOf(next) + 1) : after;
   const delayed = [...upToNext, ...loops, ...finalizers];
 
+  // Each loop must be over an array that no other code can change, and no delayed code may reset a buffer.
   const isStable =
     loops.every((loop) => loop.type === T.ForOfStatement && isPrivateArray(sourceCode, loop.right)) &&
     !delayed.some((code) => mayDo(context, code, 'write', 'assign', 'record', 'unknown'));

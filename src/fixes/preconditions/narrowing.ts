@@ -50,7 +50,7 @@ const isLiteralLike = (value: TSESTree.Node | null): boolean =>
   isAbsentValue(value) ||
   hasType(unwrapped(value), [T.Literal, T.MemberExpression, T.ObjectExpression]);
 
-/** Whether a use may not compile with a narrower type: it is compared, called, read from or copied. */
+/** Whether a narrower type could break a use: the value is compared, called, read from or copied. */
 function needsWideType(use: TSESTree.Node): boolean {
   const { parent } = use;
   if (parent?.type === T.BinaryExpression) return ![parent.left, parent.right].some(isAbsentValue);
@@ -131,7 +131,7 @@ function narrowsVariable(source: Source, nodes: readonly TSESTree.Node[], change
       .filter((node) => isSame(node) && isKept(node, change))
       .filter((use) => !definitions.some((definition) => definition.target === use));
 
-    const isNeverAssigned = remaining.every((other) => !other.value);
+    const isNeverAssigned = remaining.every((other) => !other.value); // only `let result;` remains
     return reads
       .filter((use) => !isStillReached(use))
       .some((use) => isNeverAssigned || needsWideType(use) || isInferredResult(use));

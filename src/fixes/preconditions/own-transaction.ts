@@ -22,8 +22,8 @@ const BRANCHING = [
 /** Whether the code after a node can run although part of the node was skipped, or has failed. */
 function mayBeSkipped(node: TSESTree.Node): boolean {
   if (node.type === T.TryStatement) return node.handler !== null && !alwaysLeaves(node.handler.body);
-  if (node.type === T.AssignmentExpression) return node.operator !== '=';
-  if (node.type === T.AssignmentPattern) return true;
+  if (node.type === T.AssignmentExpression) return node.operator !== '='; // `tx ??= await begin()`
+  if (node.type === T.AssignmentPattern) return true; // a default value
   // The executor of `new Promise(…)` runs at once.
   if (isFunction(node)) return node.parent.type !== T.NewExpression;
   return BRANCHING.includes(node.type) || isLoop(node) || rejectionHandlerOf(node) !== undefined;

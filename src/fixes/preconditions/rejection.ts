@@ -113,7 +113,7 @@ function followThrow(context: Search, node: TSESTree.Node, callers: Callers): Ap
   if (!attempt) {
     const fn = enclosingFunction(node);
     if (!fn) return ENDS_SCRIPT;
-    return fn.async ? followToCallers(context, fn, callers) : UNHANDLED;
+    return fn.async ? followToCallers(context, fn, callers) : UNHANDLED; // a sync throw is not followed
   }
 
   const { handler } = attempt;
@@ -162,7 +162,7 @@ function followPromise(context: Search, promise: TSESTree.Node, callers: Callers
 function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
   const { sourceCode } = context;
   const code = handler.type === T.CatchClause ? handler : declaredFunction(sourceCode, handler);
-  if (!code) return globalPathOf(sourceCode, handler)?.startsWith('console.') !== true;
+  if (!code) return globalPathOf(sourceCode, handler)?.startsWith('console.') !== true; // unknown code
   return reaches(context, code, (node) => {
     if (node.type === T.AssignmentExpression) {
       return variableOf(sourceCode, node.right)?.defs[0]?.node === code;
@@ -202,6 +202,6 @@ function followReference(context: Search, reference: TSESTree.Node, callers: Cal
     context.analysis.operationsAt(parent).size > 0 &&
     !discardOf(parent) &&
     !globalPathOf(context.sourceCode, parent.callee);
-  // A wrapper in this file is not followed, so it counts as a caller that may not handle the rejection.
+  // A global such as `setTimeout` is no wrapper. One in this file is not followed, so it may drop the error.
   return isWrapper && !localCallee(context, parent) ? followPromise(context, parent, callers) : UNHANDLED;
 }

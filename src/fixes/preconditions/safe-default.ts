@@ -194,8 +194,9 @@ export const safeDefaultOf = oncePer((context: FixContext): SafeDefault | undefi
   const errorName = handler.param.name;
   const listed = handler.body.body.flatMap(branchesOf).filter(({ test }) => test);
   const close = listed.map((branch) => closeIn(context, branch, errorName)).findLast(Boolean);
-  // The default either copies the close, or only rethrows to the caller that owns the producer. In the second
-  // case, any other call in the handler may be its recovery, which unknown errors would need too.
+  // A copied close must not read the listed error, or close a producer that another call is using. Without
+  // a close, the default only rethrows to the caller that owns the producer. The handler must then have no
+  // other call, which may be a recovery that unknown errors need too.
   const hasSuitableDefault = close
     ? !namesIn(sourceCode, close).has(errorName) && !mayBeRefusedAsBusy(context, handler.parent.block)
     : doesOnly(context, handler, 'log', 'abort', 'compute') && isGivenProducer(sourceCode, finding.call);

@@ -30,9 +30,7 @@ export function skipsCleanup(context: FixContext, node: TSESTree.Node, endsProce
   return false;
 }
 
-/**
- * Whether a new exception at a node would end a loop that begins further transactions or has other effects.
- */
+/** Whether a new exception at a node would end a loop that begins more transactions or has other effects. */
 export function endsLoop(context: FixContext, node: TSESTree.Node): boolean {
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
     const { parent } = at;

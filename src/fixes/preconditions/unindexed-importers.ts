@@ -13,10 +13,13 @@ import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/proj
 import { withoutCommentLines } from '../../analysis/project/scan.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
 
-const SOURCE_FILE = /(?<!\.d)\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
+const SOURCE_FILE = /(?<!\.d)\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/; // but not `.d.ts`
 const GENERATED = /^(?:dist|coverage|\.git|\.yarn|\.pnp\..*)$/;
 
-/** A `require` or an `import()` of anything but one literal. The group is the rest of its line. */
+/**
+ * A `require` or an `import()` of a computed path. The first look-ahead rejects a single literal and `()`.
+ * The second captures the rest of the line without consuming it, so that a later call there matches too.
+ */
 const COMPUTED_IMPORT =
   /(?:\brequire|(?<![\w$.])import)\s*\((?!\s*(?:(?:['"][^'"]*['"]|`[^`$]*`)\s*[,)]|\)))(?=\s*(.{0,300}))/g;
 /** Functions and packages that load all the files of a folder. */
@@ -52,7 +55,7 @@ const computedPathsIn = perSnapshot((file): readonly string[] => {
   return pathsIn(text).length > 0 ? pathsIn(withoutCommentLines(text)) : [];
 });
 
-/** Whether a computed import in `loader` may load a file. `'./locales/' + name` and JSON paths may not. */
+/** Whether a computed import in `loader` may load a file. A JSON path or one into another folder cannot. */
 function mayLeadTo(file: string, argument: string, loader: string): boolean {
   const folder = LEADING_FOLDER.exec(argument)?.[1];
   // A build's output folder may hold the compiled file.

@@ -72,7 +72,7 @@ export function safetyOfEntering(context: FixContext, loop: LoopNode, change: Ch
   const valueOf = (node: TSESTree.Node): number | boolean | undefined => initialValueOf(context, loop, node);
   const safetyOf = (test: TSESTree.Node): Applicability => {
     const value = valueOf(test);
-    if (value) return SAFE;
+    if (value) return SAFE; // the condition holds at the start
     // `let isDone = item.isDryRun; while (!isDone) …` skips the attempt on purpose.
     if (value !== undefined || !limitsIn(source, [test], stepsIn(source, loop)).has(test)) return ENTERS_LOOP;
     // `retry <= maxRetries` holds at first even with no retries, whereas `attempt < maxAttempts` may not.

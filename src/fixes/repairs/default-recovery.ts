@@ -76,7 +76,7 @@ function withoutLeadingLogs(context: FixContext, { owner, value, code }: Guarded
     'object' in node && usesOf(sourceCode, errorOf(owner)).includes(node.object);
   const describesListedErrors = (statement: TSESTree.Node): boolean =>
     onlyRecords(context, statement) &&
-    value &&
+    value && // the test is true for this branch, so it is no `else`
     nodesIn(sourceCode, statement).some((node) => isText(node) || readsFieldOfError(node));
   return code.slice(code.findIndex((statement) => !describesListedErrors(statement)));
 }
@@ -141,7 +141,7 @@ function asDefault(
       code.some((twin) => isSameCode(sourceCode, [twin], [statement])),
   };
   const unconditional = needed.length === code.length && withoutCondition(context, found);
-  // Only the branch that a whole test selects can be copied. An `else` is the default already.
+  // A `case` or the body of `if (condition)` is copied, but not an `else`, or `if (condition && isReady)`.
   const copy = value && condition === branch.test && copied(sourceCode, branch, needed);
 
   const repairs: Repair[] = [];
@@ -179,7 +179,7 @@ function asDefault(
 function skipsOnlyRecovery(exit: TSESTree.Node, code: StatementList): boolean {
   const last = code.at(-1);
   const ended = last && ownerEndedBy(last);
-  if (!ended || exitsOf(code).length > 0) return false;
+  if (!ended || exitsOf(code).length > 0) return false; // a recovery that leaves ends elsewhere
   if (exit.type === T.ContinueStatement) return !exit.label && isLoop(ended);
   return exit.type === T.ReturnStatement && !exit.argument && isFunction(ended);
 }

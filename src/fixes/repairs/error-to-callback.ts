@@ -31,7 +31,7 @@ export function errorToCallback({ sourceCode, target }: FixContext, fn: Function
     return [];
   }
   const [first] = call.arguments;
-  if (first && !isAbsentValue(first)) return [];
+  if (first && !isAbsentValue(first)) return []; // it passes an error or a result already
   if (target.isTyped && !acceptsError(sourceCode, definition.name.typeAnnotation?.typeAnnotation)) return [];
   // After a success the client passes `null`, and the callback must get what it got before.
   const argument = first?.type === T.Literal ? error.name : `${error.name} || undefined`;

@@ -73,6 +73,7 @@ function replacedByHandler(
     ? doesOnly(context, body, ...PASSIVE) && exitsOf([body]).length === 0
     : globalPathOf(sourceCode, second)?.startsWith('console.');
   const isNeedless = onlyLogs && addsNothing(context, body, statementsBefore(code, first.range[0]));
+  // Where the result is returned, or the client calls back, the handler takes the place of the call.
   if (isNeedless && styleOf(context) !== 'callback' && statement && statement.type !== T.ReturnStatement) {
     return deleted(sourceCode, statement);
   }
@@ -84,6 +85,7 @@ function replacedByHandler(
   const isUnknownType = target.isTyped && first.type === T.CatchClause;
   if (isUnknownType && uses.some(({ parent }) => parent?.type === T.MemberExpression)) return undefined;
 
+  // The second call is taken to have failed, so its `if (error)` is true.
   const edits = uses.map((use) => (isTested(use) ? forced(use, true) : substituted(use, name)));
   return isFunction(second)
     ? inlined(sourceCode, place, second, edits)
@@ -110,6 +112,7 @@ function ownHandlingOf(
   if (next) return [next, nextInChain(next) ? undefined : rejectionHandlerOf(next)];
   const attempt = enclosingTry(call);
   if (!attempt || !contains(handler, attempt)) return undefined;
+  // The second `try` can go if the call is its own statement there, after at most logs, waits and aborts.
   const isAlone =
     !attempt.finalizer &&
     statementsBefore(call, attempt.range[0]).every((statement) =>
@@ -191,7 +194,7 @@ const servesOtherErrors = (context: FixContext, attempt: TSESTree.Node): boolean
   (operationsIn(context, attempt).some((operation) => operation !== 'abort') ||
     hasOtherFailures(context, attempt));
 
-/** Whether an argument assigns or records something, which would be lost with the second call. */
+/** Whether an argument changes a property or an outer variable, or records a metric. That would be lost. */
 const hasArgumentWithEffect = (context: FixContext, call: TSESTree.CallExpression): boolean =>
   call.arguments.some((argument) => !isFunction(argument) && mayDo(context, argument, 'write', 'record'));
 
@@ -204,6 +207,7 @@ function asFailure(
 ): Edit | undefined {
   const [code, second] = ownHandlingOf(context, handler, call) ?? [];
   if (code) return second ? replacedByHandler(context, handler, code, second, errorName) : undefined;
+  // A `throw` fails the attempt only directly in a `catch` or a `.catch()`, not in a timer or other callback.
   const isInline =
     enclosingFunction(call) === enclosingFunction(handler.body) &&
     (!isFunction(handler) || isChainCall(handler.parent));
@@ -224,7 +228,7 @@ function isInCleanUp(handler: Handler): boolean {
   return outer !== undefined && alwaysThrows(outer.body);
 }
 
-/** The repairs for a call in a handler that performs the failed operation again, best first. */
+/** The repairs for `repetition`, a call in a handler that repeats the failed operation, best first. */
 export function withoutSecondCall(
   context: FixContext,
   handler: Handler,

@@ -35,7 +35,8 @@ function bypassAtCase(context: FixContext, guard: TSESTree.SwitchCase): Bypass |
     (other) => other.range[0] < guard.range[0] && other.consequent.length > 0,
   );
   const labels = cases.slice(previous + 1, cases.indexOf(guard) + 1);
-  const isDefault = labels.some(({ test }) => !test);
+  const isDefault = labels.some(({ test }) => !test); // other errors need the default
+  // A case above that falls through still needs the statements.
   const isFallenInto = cases[previous]?.consequent.some(alwaysLeaves) === false;
   if (isDefault || isFallenInto || !canForce(context, discriminant)) return undefined;
 
@@ -46,12 +47,13 @@ function bypassAtCase(context: FixContext, guard: TSESTree.SwitchCase): Bypass |
   return { change: [edit], code: statementsOfDefault(guard.parent) };
 }
 
+/** The bypass at one test. `repetition` is where the retry starts: the second call, or a `continue`. */
 function bypassAt(context: FixContext, guard: TSESTree.Node, repetition: TSESTree.Node): Bypass | undefined {
   if (guard.type === T.SwitchCase) return bypassAtCase(context, guard);
   if (!isConditional(guard) || !canForce(context, guard.test)) return undefined;
 
-  // The value of the test that leads away from the retry. The guard itself stands for the repetition if it
-  // is the last statement of a handler in a loop, which goes on unless the branch leaves.
+  // The value of the test that leads away from the retry. If a `catch` in a loop ends with an `if`, that
+  // is both `guard` and `repetition`: the loop retries unless a branch leaves, as in `if (isFatal) throw e`.
   const value =
     guard === repetition ? alwaysLeaves(guard.consequent) : !contains(guard.consequent, repetition);
   const change = [forced(guard.test, value)];
@@ -82,21 +84,24 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
   const bypass = guard && bypassAt(context, guard, repetition);
   if (!bypass) return [];
 
+  // What the retried errors run instead: the other branch and, unless that leaves, the rest of the handler.
   const rest = bypass.code.some(alwaysLeaves)
     ? []
     : statementsAfter(guard).filter((statement) => contains(handler, statement));
   const code = [...bypass.code, ...rest];
   const rethrows = isRethrow(exitsOf(code), errorOf(handler)) && code.some(alwaysLeaves);
+  // For an autofix, that code must pass the error on, as the last attempt did, and change nothing.
   const isSameFailure = rethrows && code.every((statement) => doesOnly(context, statement, ...PASSIVE));
   const closes = code.some((statement) => operationsIn(context, statement).includes('close'));
   const errorName = caughtNameOf(handler);
+  // An error response, such as `res.status(500).end()`, suits any error, so it does not lower the tier.
   const exceptResponses = code.filter((statement) => !isCertainResponse(sourceCode, statement, errorName));
   return [
     {
       change: bypass.change,
       autofix: isSameFailure ? { is: 'remove-repeat', attempt: attemptOf(handler) } : undefined,
       applicability: weakest(safetyOfReaching(context, exceptResponses), closes ? RUNS_RECOVERY : SAFE),
-      between: [handler],
+      between: [handler], // the code that ran between the two attempts
       // The fix may delete the retry, what follows it, and its preparation, such as a wait or a count.
       mayDrop: (statement) =>
         statement.range[0] > repetition.range[1] ||
@@ -107,8 +112,8 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
 }
 
 /**
- * Whether to try `forcedGuard` first: the branch for the other errors at most logs, aborts or closes, and the
- * handler can throw.
+ * Whether to try `forcedGuard` first. The handler must have a `throw`, and the repair the top tier, which it
+ * gets if the branch for the other errors at most logs, waits, aborts or sends a response.
  */
 export const prefersForcedGuard = ([guard]: readonly Repair[], handler: Handler): boolean =>
   guard?.applicability?.tier === 'autofix' && canThrow(handler);

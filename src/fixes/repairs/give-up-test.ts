@@ -66,6 +66,7 @@ export function leavesGiveUpTest(
     conditions
       .flatMap((condition) => testsIn(source, condition))
       .filter((test) => !testsOutcome(context, test));
+  // The limits with which the code between two attempts gives up: `if (Date.now() > deadline) throw error`.
   const guards = limitsOf(
     between
       .flatMap((code) => nodesIn(source, code))

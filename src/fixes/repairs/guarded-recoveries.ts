@@ -90,6 +90,7 @@ export function guardedRecoveriesOf(context: FixContext, handler: Handler): Guar
     .flatMap((finding) => finding.decisions())
     .flatMap(({ test, side, divertsRecoverable }) => {
       const owner = sourceCode.getAncestors(test).findLast(isHandler);
+      // The test must be in this handler, or in a function that it calls.
       if (!owner || !reaches(context, handler, (node) => contains(test, node))) return [];
       const error = caughtNameOf(owner);
       // A test of shared state or of an option, such as `!isStopping`, has its own reason.

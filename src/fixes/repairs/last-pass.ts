@@ -50,7 +50,7 @@ export function asLastPass(context: FixContext, loop: LoopNode): Repair[] {
 
   const steps = stepsIn(source, loop);
   const limits = limitsIn(source, handlers, steps);
-  // Outside the handlers, a success reaches a test of the counter too, so it has no single value.
+  // Outside the handlers, a success reaches `attempt === 3` too, so that test cannot become a constant.
   const testsCountOnSuccess =
     limitsIn(source, [loop.body, ...statementsAfter(loop)], steps).size > limits.size;
   if (testsCountOnSuccess) return [];

@@ -53,7 +53,7 @@ function rethrownAfterLogs(context: FixContext, handler: TSESTree.CatchClause): 
 
 export function withoutResendOnlyHandler(context: FixContext): Unnamed[] {
   const { node, handler, deadTest, client } = context.finding;
-  // With kafkajs and Platformatic, the producer must be replaced too.
+  // A resend behind a dead test never runs. With kafkajs and Platformatic, the producer must be replaced too.
   if (deadTest || breaksOnFailedSend(client) || handler?.type !== T.CatchClause) return [];
   if (!onlyResendsAndLogs(context, handler)) return [];
   const applicability = weakest(

@@ -50,6 +50,7 @@ export function retryLoopOf(
   const endsOnSuccess =
     [attempt.block, ...rest].some((statement) => alwaysEnds(source, loop, statement)) ||
     alwaysEnds(source, loop, loop.body, [handler]);
+  // The `try` must be directly in the loop, and no condition such as `while (tx.isActive())` may skip it.
   if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess || entryConditionsOf(source, loop).length > 0) {
     return undefined;
   }

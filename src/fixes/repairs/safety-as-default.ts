@@ -82,7 +82,7 @@ export function safetyAsDefault(
   if (runsOtherCode && !onlyCloses) return weakest(closes ? RECONNECTS : ofRecoveryCode, doubt);
 
   // What remains is a recovery that exits, or that does not create a producer itself.
-  // It would also run for errors that are not Kafka's, such as those of a database call in the same `try`.
+  // That is too drastic for errors that are not Kafka's, such as those of a database call in the same `try`.
   if (hasOtherFailures(context, attempt)) return STOPS;
   const safetyOfOverlap = mayBeInUse ? RUNS_RECOVERY : SAFE;
   if (exits) return weakest(ofRecoveryCode, safetyOfOverlap);

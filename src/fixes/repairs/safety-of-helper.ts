@@ -125,11 +125,13 @@ function safetyOfBody(
     [...effectsOf(context, node, source)].some(
       (effect) => !['compute', 'sleep', ...allowed].includes(effect),
     );
+  // Work that the helper does even without a failure, such as taking a lock, would be lost on every call.
   if (steps.some((step) => !afterFailure(step) && doesMoreThanWait(step))) return OTHER_SHAPE;
 
   const { results, errors } = outcomesOfHelper(source, helper);
   const keepsResult = results.every(isOwnCall) && (results.length > 0 || !isResultUsed(call));
   if (!keepsResult) return isResultUsed(call) ? OTHER_SHAPE : HELPER_DOES_MORE;
+  // The caller must get the original error: the helper neither swallows it nor throws one of its own.
   const rethrows =
     (handlers.length === 0 || errors.length > 0) && errors.every((error) => isCaught(source, error));
   return rethrows && !steps.some((step) => doesMoreThanWait(step, 'log')) ? SAFE : HELPER_DOES_MORE;

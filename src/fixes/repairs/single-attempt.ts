@@ -36,7 +36,7 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
   const retry = retryLoopOf(source, loop, handler);
   if (retry && testsCounterLater(source, retry)) return [];
 
-  // The place from which the handler starts the next attempt.
+  // Where the handler starts the next attempt: at its first `continue`, or else after its last statement.
   const repetition = continuesIn(handler)[0] ?? handler.body.body.at(-1) ?? handler.body;
   const guards = forcedGuard(context, handler, repetition).map((guard) => ({ ...guard, autofix: undefined }));
   const lastAttempt = retry && asLastAttempt(context, retry);
@@ -124,6 +124,7 @@ function canRethrow(context: FixContext, retry: RetryLoop, errorName: string): b
     statement.type === T.IfStatement &&
     !testsOnlyError(context, statement.test, errorName) &&
     exitsOf([statement]).some((exit) => !isJump(exit) && !isThrowOf(exit, errorName));
+  // The retry gives up by `break`, by reading `lastError` after the loop, or by `if (isLate) return null`.
   const hasOwnEnding =
     jumpsIn(handler).some(({ type }) => type === T.BreakStatement) ||
     copiesOf(context.sourceCode, handler.param).some((use) => isAfterRetry(retry, use)) ||

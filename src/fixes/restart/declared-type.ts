@@ -68,7 +68,7 @@ function memberOf(
   return undefined;
 }
 
-/** Whether a node is a parameter of type `any`. That of a callback is not: the callee gives it a type. */
+/** Whether a node is an implicitly `any` parameter. In `run((producer) => …)`, `run` gives the type. */
 function isUntypedParameter(node: TSESTree.Node): boolean {
   const fn = node.parent;
   if (node.type !== T.Identifier || node.typeAnnotation || !fn || !isFunction(fn)) return false;

@@ -118,9 +118,7 @@ function asBlock(
   return [replaced(range, ` {${newline}${outer}${indent}`, ...lines, `${newline}${outer}}`)];
 }
 
-/**
- * Statements that return a result, such as `isTimeout ? resend : other`, with the restart before the resend.
- */
+/** Statements that return a result such as `isTimeout ? resend : other`, and restart before the resend. */
 function returning(
   source: Source,
   result: TSESTree.Node,
@@ -136,7 +134,7 @@ function returning(
     semicolon,
   ];
   if (result.type !== T.ConditionalExpression) return returned(result, margin);
-  if (result.test === resend) return undefined;
+  if (result.test === resend) return undefined; // the restart cannot stand inside `if (…)`
   return [
     'if (',
     ...moved(source, result.test.range, margin),

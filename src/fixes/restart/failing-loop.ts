@@ -226,7 +226,7 @@ export function restartPointsOf(context: FixContext, retry: RetryLoop): TSESTree
   );
   if (!alwaysSends || enclosingFunction(block) !== enclosingFunction(retry.loop)) return undefined;
 
-  // Code that follows both a success and a failure must not decide whether to retry: it follows the restart.
+  // The restart ends the `catch`, so an `if (…) break;` after the `try` could still skip the next attempt.
   const isRestShared = retry.afterFailure.length === 0 && !alwaysLeaves(retry.handler.body);
   if (isRestShared && exitsOf(siblingsAfter(block.parent)).length > 0) return undefined;
 

@@ -23,7 +23,7 @@ import { sendsSameRecords } from './same-records.js';
 
 const CURABLE: readonly Category[] = [...RETRIABLE_CATEGORIES, 'producer-abortable'];
 
-/** Whether only curable errors are retried. After others, the abort or the new transaction would fail too. */
+/** Whether only retriable and abortable errors are retried. After others, a restart would fail too. */
 function followsOnlyCurableErrors({ analysis, finding }: FixContext): boolean {
   const errors = analysis.retriedErrorsOf(finding.call);
   return (

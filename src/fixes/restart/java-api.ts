@@ -70,7 +70,7 @@ function hasAbort(
   return allowsAbort(context, calledMethod(resend)?.receiver ?? producer);
 }
 
-/** Whether the begin has a `@ts-expect-error`. The added calls would have its type error, unsuppressed. */
+/** Whether the begin has a `@ts-expect-error`. The added calls would have the same error, and not compile. */
 const suppressesTypeError = (source: Source, begin: TSESTree.CallExpression): boolean =>
   source.getCommentsBefore(begin.parent).some(({ value }) => /@ts-(?:expect-error|ignore)/.test(value));
 

@@ -72,13 +72,13 @@ function commentsAbout({ source, node }: Code): string[] {
     !isParameter || tag.includes(node.name) || !/^@(?:arg|param|return)/.test(tag);
   return commentsOf(source, node).map((comment) =>
     comment
-      .split(/(?=@\w+\s)/)
+      .split(/(?=@\w+\s)/) // before each tag
       .filter(isAboutNode)
       .join(''),
   );
 }
 
-/** Whether a node is a subclass, whose fields may be inherited, or a parameter that a callee types. */
+/** Whether a node is a subclass, which may inherit fields, or the parameter in `run((producer) => …)`. */
 const isTypedElsewhere = ({ node }: Code): boolean =>
   isClass(node)
     ? node.superClass !== null

@@ -37,7 +37,7 @@ function rejectsUnlessAbortable({ analysis }: FixContext, resend: TSESTree.Node)
 export function lastFailureRejects(context: FixContext, { send, resend, handler, code }: Retry): boolean {
   const { sourceCode } = context;
   const fn = enclosingFunction(send) ?? sourceCode.ast;
-  // A caller that commits may also do so after a failure, in a `finally`.
+  // The function must commit by itself. A caller that commits may also do so after a failure, in a `finally`.
   const following = [send, resend].flatMap(statementsAfter);
   if (!following.some((statement) => operationsIn(context, statement).includes('commit'))) return false;
 

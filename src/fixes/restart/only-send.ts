@@ -116,7 +116,7 @@ const passesProducer = (context: FixContext, producer: TSESTree.Node, call: TSES
   mayDo(context, call, 'unknown') &&
   nodesIn(context.sourceCode, call).some((node) => isSameReference(context.sourceCode, node, producer));
 
-/** Whether a call runs a parameter, such as `onRetry()` or `hooks.retry()`. That may have the producer. */
+/** Whether a call runs a parameter, as `onRetry()` does. The caller's code may send with the producer. */
 function callsParameter(context: FixContext, call: TSESTree.Node): boolean {
   const { sourceCode } = context;
   if (call.type !== T.CallExpression || !mayDo(context, call, 'unknown')) return false;
@@ -169,7 +169,7 @@ function isLentOut(context: FixContext, { send, producer }: Retry): boolean {
     const call = argument.parent;
     if (!call || !('callee' in call) || call.callee === argument) return false;
     if (!mayDo(context, call, 'unknown')) return false;
-    if (!isAwaited(call)) return true;
+    if (!isAwaited(call)) return true; // it may still be running
 
     // An awaited call is assumed to be done with the producer when it returns. In another function it may
     // still run during the retry, unless that function has begun a transaction of its own.

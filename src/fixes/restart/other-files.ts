@@ -39,7 +39,7 @@ const connectedFiles = perProject((file, root): readonly string[] => {
   return [...reachableFrom([file], neighboursOf)];
 });
 
-/** A file whose text does not match is not parsed. */
+/** A file whose text does not match is not parsed. The look-ahead takes `.produce`, but not `.producer`. */
 const MAY_USE_PRODUCER = /(?:begin|abort)Transaction|\.\s*(?:abort|rollback|cancel|send|produce(?!r))/;
 
 /** The tier of a restart, as far as the project's other code decides it. */
@@ -52,7 +52,7 @@ export function safetyForOtherCode(context: FixContext, { producer, begin }: Ret
   const sources = [sourceCode, ...others].filter((source) => source !== undefined);
   if (sources.some((source) => callsRenamedAbort(source, lastNameOf(producer) ?? ''))) return OTHER_SHAPE;
 
-  // An object literal is the project's own producer too.
+  // In `const producer = { … }`, the project implements the producer itself.
   const isLiteral =
     definitionOf(context, { source: sourceCode, node: producer }).node.type === T.ObjectExpression;
   if (isLiteral || sources.some(implementsBegin)) return OWN_PRODUCER;
@@ -63,6 +63,7 @@ export function safetyForOtherCode(context: FixContext, { producer, begin }: Ret
     !strayCallsIn(sourceCode).every((call) => isInPrivateHelper(sourceCode, call));
   // A file that cannot be parsed may have any call.
   const isAlone = others.every((source) => source && strayCallsIn(source).length === 0);
+  // Without an index of its package, the other files were not searched.
   if (!isIndexed(file, root) || !isAlone || exportsStrayCall) return SHARES_TRANSACTION;
   // An added `await` delays the send past a caller's next step, as in `publish(buffer); buffer.length = 0`.
   return isAwaited(begin) ? SAFE : DELAYS_SEND;

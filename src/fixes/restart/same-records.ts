@@ -106,7 +106,7 @@ function evaluatedByEachAttempt(context: FixContext, { send, code }: Retry): TSE
 function mayRunDuring(context: FixContext, { send, code }: Retry, reference: TSESTree.Node): boolean {
   if (contains(code, reference)) return true;
   const fn = enclosingFunction(reference);
-  if (!fn) return false;
+  if (!fn) return false; // top-level code is taken to have finished
   if (fn !== enclosingFunction(send)) return !isInConstructor(reference);
   // An overlapping call runs `this.current = record` before its begin is refused.
   const declaration = variableOf(context.sourceCode, reference)?.identifiers[0];

@@ -19,7 +19,7 @@ export function isBackoff(context: FixContext, node: TSESTree.Node, old: TSESTre
     (next) => alwaysLeaves(next) && !isJump(next) && next.type !== T.ReturnStatement,
   );
   if (isOnWayOut || !doesOnly(context, old, 'sleep', 'log')) return false;
-  if (mayDo(context, old, 'sleep')) return true;
+  if (mayDo(context, old, 'sleep')) return true; // a wait serves only the next attempt
 
   // The statement is inside a branch of the handler, or follows an exit for the other errors.
   const isForRetriedErrors =

@@ -66,6 +66,7 @@ function addedBefore(
     .flatMap((node) => source.getAncestors(node))
     .some((outer) => (isLoop(outer) || isFunction(outer)) && !contains(outer, counter));
   const statement = discardOf(step);
+  // In a loop or a callback the step may run any number of times. In `log(++attempt)` its value is used.
   if (mayRepeat || !statement) return NaN;
   if (read.range[1] <= step.range[0]) return 0;
   return siblingsAfter(statement).some((next) => contains(next, read)) ? incrementOf(source, step) : NaN;

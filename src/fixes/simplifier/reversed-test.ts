@@ -114,6 +114,7 @@ export function reversesTest(context: FixContext, draft: Draft): boolean {
     if (!old) return false;
     return mayDo(context, old, 'exit') || (hadThrow && mayDo(context, old, 'abort'));
   };
+  // A weaker sign than `escalates`: the code does anything more than log, wait or set a local variable.
   const reacts = (node: TSESTree.Node): boolean => {
     const old = originalNodeOf(context, draft, node);
     return escalates(node) || (old !== undefined && !doesOnly(context, old, ...PASSIVE, 'assign'));

@@ -59,6 +59,7 @@ const mergeBranches: Rewrite = (source, node, { isPure }) => {
   if (alternate) {
     return isSameCode(source, bodyOf(consequent), bodyOf(alternate)) && [hoisted(source, node, alternate)];
   }
+  // `if (error.retriable) throw error; throw error;`
   const isRepeated = alwaysLeaves(consequent) && isSameCode(source, bodyOf(consequent), siblingsAfter(node));
   return (isRepeated || isEmptyBlock(consequent)) && [deleted(source, node)];
 };
@@ -144,7 +145,7 @@ const removeStores: Rewrite = (source, node, { isPure }) => {
   return edits.every((edit) => edit !== undefined) && edits;
 };
 
-/** Whether a draft has all the uses of a variable. If it is the only statement, the users may be omitted. */
+/** Whether a draft has all uses of a variable. A draft that is only its declaration omits the other code. */
 const hasAllUses = ({ ast }: Source, { parent }: TSESTree.VariableDeclarator): boolean =>
   parent.parent !== ast || ast.body.length > 1;
 

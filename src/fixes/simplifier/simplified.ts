@@ -70,7 +70,7 @@ export function simplified(
   const omitted = declaration
     ? [removed([codeStart, declaration[0]]), removed([declaration[1], codeEnd])]
     : [];
-  // The comments before the file's first statement and after its last stay in the draft, around that one.
+  // The text before the file's first statement and after its last, such as comments, stays in the draft.
   const [headLength, tailLength] = declaration ? [codeStart, text.length - codeEnd] : [0, 0];
 
   let draft = edited(context, { source: sourceCode }, [...omitted, ...edit]);
@@ -140,8 +140,7 @@ function onlyArgumentOf(
   const fn = old?.parent;
   if (!fn || !isFunction(fn)) return undefined;
   const position = parametersOf(fn).findIndex((other) => other === old);
-  // The node is the function's name or body.
-  if (position < 0) return undefined;
+  if (position < 0) return undefined; // the node is the function's name or body
   const uses = referencesTo(sourceCode, fn) ?? [];
   // A use outside the function remains, although the draft may omit it.
   const remaining = uses.filter((use) => !contains(fn, use) || draft.origins.includes(use.range[0]));

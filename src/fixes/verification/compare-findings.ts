@@ -30,7 +30,7 @@ export function compareFindings(
   for (const key of revealedMistakes(resolved, after, toOld)) now.delete(key);
 
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
-  // 'swallowed' is exempt: an outer handler that swallows may also get the errors that a fix rethrows.
+  // 'swallowed' is exempt: an outer handler that already swallows may get the errors that a fix rethrows.
   const hasMoreErrors = (key: string, { kind, rows }: Group): boolean =>
     kind !== 'swallowed' && [...rows].some((row) => !old.get(key)?.rows.has(row));
   // Removing a resend must not lead to a commit after the failed send, even if the last attempt did so too.

@@ -17,7 +17,7 @@ import { breakagesOf, type Breakage } from './breakages.js';
 const someHas = (findings: readonly Finding[], property: FixProperty): boolean =>
   findings.some(({ kind }) => hasFixProperty(kind, property));
 
-/** The failed commits that leave a producer in use which then refuses every transaction. */
+/** The failed commits after which a kept producer refuses every transaction. A passed-in one is left out. */
 const stuckCommitsOf = ({ outcomes }: EntryPoint): ErrorOutcome[] =>
   outcomes.filter(
     ({ operation, client, fate, isInjected, rows }) =>
@@ -45,8 +45,10 @@ export function safetyOfKeptProducer(
   after: Analysis,
   source: Source,
 ): Applicability {
+  // The fix is not about a broken producer, or a remaining report still asks the user to deal with one.
   if (!someHas(resolved, 'needs-recovery') || someHas(after.allFindings, 'needs-recovery')) return SAFE;
 
+  // A consumer's callback runs again for the next record, so it would use a producer that it has kept.
   const consumers = after.entryPoints.filter(({ node }) => isConsumerCallback(source, node));
   const isResolved = ({ operation, rows }: Breakage): boolean =>
     resolved.some(

@@ -75,6 +75,7 @@ function safetyOfReporting({ kind }: Finding, outcomes: readonly ErrorOutcome[])
 
 function safetyWithoutResend(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
   const { client, operation } = finding;
+  // If the failure is at most logged and the transaction goes on, the record is lost without the resend.
   const isIgnored = ({ isSurfaced, isAborted, fate }: ErrorOutcome): boolean =>
     !isSurfaced && !isAborted && !RECOVERED.includes(fate);
   if (outcomes.some(isIgnored)) return UNRESOLVED;

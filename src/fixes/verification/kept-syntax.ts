@@ -83,7 +83,8 @@ const nodesByStart = oncePer((source: Source): ReadonlyMap<number, readonly TSES
 
 /**
  * Whether the kept code has the same syntax once the unused declarations are removed too, which verification
- * leaves out. It can differ only if the code after one continues the code before it. A word or `}` cannot.
+ * leaves out. Without semicolons, a line that starts with `[` or `(` could join the one before a removed
+ * declaration. A line that starts with a word or `}` cannot, which saves the parse.
  */
 export function cleanUpKeepsSyntax(context: FixContext, change: Change, cleanUp: Change): boolean {
   const { sourceCode, parse } = context;

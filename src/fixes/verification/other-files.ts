@@ -25,6 +25,7 @@ export function safetyForCallers(context: FixContext, after: Analysis, toOld: To
     // The callers may get another error than before, and retry it. That is wrong after a commit, and with a
     // broken producer.
     if (after.allFindings.some(({ kind }) => kind === 'abort-after-commit')) return OTHER_FILES_CALL;
+    // Here the second abort could not have succeeded, and no caller can use the producer again.
     if (!mayNeedSecondAbort(finding) && isNeverReused(outcomesOf(finding, after, toOld))) return NEEDS_REVIEW;
   }
   // The function now fails where a second attempt could succeed, so each caller must deal with a failure.

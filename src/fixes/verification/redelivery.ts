@@ -13,7 +13,7 @@ import { isConsumerCallback } from '../preconditions/consumers.js';
 import { isSleep } from '../effects.js';
 import { NEVER_REUSED } from './recovery.js';
 
-/** The old offsets of the code whose failure causes a harmful redelivery. Undefined if new. */
+/** The code whose failure causes a harmful redelivery, as offsets in the old text. New code has none. */
 interface Redeliveries {
   /** The record goes to a producer that may drop it as a duplicate. */
   readonly lost: (number | undefined)[];

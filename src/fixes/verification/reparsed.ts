@@ -56,9 +56,7 @@ type Parser = NonNullable<Options['parser']>;
 export const hasPrivateParser = ({ languageOptions }: Context): boolean =>
   (languageOptions as { readonly parser?: { readonly name?: unknown } }).parser?.name === 'oxlint';
 
-/**
- * The file's parser or, under oxlint, the usual one for its extension. Undefined stands for ESLint's default.
- */
+/** The file's parser or, under oxlint, the usual one for its extension. Undefined means ESLint's default. */
 function parserFor(extension: string, context: Context): Parser | undefined {
   if (!hasPrivateParser(context)) return (context.languageOptions as Options).parser;
   return /^\.[cm]?tsx?$/.test(extension) ? typescriptParser : undefined;

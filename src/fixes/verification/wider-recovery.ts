@@ -28,7 +28,7 @@ export function safetyOfWiderRecovery(
   const isReplaced = (finding: Finding): boolean => getsNewProducer(outcomesOf(finding, after, toOld));
   if (recovery === 'replaces' && !resolves.every(isReplaced)) return UNRESOLVED;
 
-  // If the program replays a failed commit, a broken producer refuses that, but a new one would write it.
+  // A broken producer refuses the replay of a failed commit's records, but a new one could write them twice.
   const replays =
     after.allFindings.some(({ kind }) => kind === 'replay') ||
     after.callers().some(({ kinds }) => kinds.has('replay'));
