@@ -100,9 +100,7 @@ export function chooseClient(
   return { client, imported: { original, installed } };
 }
 
-/**
- * The flag that suits a project with no sign of TypeScript. Undefined in any other, and outside a package.
- */
+/** The flag for a project without TypeScript. Undefined if it has TypeScript, or has no package.json. */
 export function javaScriptFlagAt(cwd: string): '--js' | '--cjs' | undefined {
   const start = path.resolve(cwd);
   const folders = [...foldersUpTo(start, repositoryOf(start))];

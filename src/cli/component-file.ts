@@ -7,7 +7,7 @@ import type { Configuration } from './configuration.js';
 import type { SourceFile } from './source-file.js';
 import { DEFAULT_RULE_IDS } from './rule-ids.js';
 
-/** Astro's front matter, or a script element. */
+/** Matches Astro's front matter (group 1) or a script element (group 2), whose attributes may contain `>`. */
 const SCRIPT = /^\s*---\r?\n([^]*?)\n---|<script\b(?:"[^"]*"|'[^']*'|[^'">])*>([^]*?)<\/script/dg;
 
 export const isComponent = (path: string): boolean => /\.(?:vue|svelte|astro)$/.test(path);

@@ -116,7 +116,7 @@ function readSettings(option: string, cwd: string): unknown {
 
 /**
  * Whether a configuration fails only because the project's packages are not installed. ESLint needs jiti for
- * one in TypeScript.
+ * one in TypeScript. A specifier that starts with `.` or `/` is a missing file, and does not count.
  */
 const lacksPackage = (error: unknown): boolean =>
   /Cannot find (?:package|module) '[^./]|'jiti' library is required/.test(reasonOf(error));
@@ -152,7 +152,7 @@ async function projectESLint({
   // Before version 10, ESLint also has a class for .eslintrc.
   const loadESLint: (options: { useFlatConfig: true }) => Promise<typeof ESLint> = installed.loadESLint;
   const FlatESLint = await loadESLint({ useFlatConfig: true });
-  // The defaults match files that ESLint itself would pass over.
+  // `baseConfig` adds files that ESLint itself would pass over. `--preset eslint` must see what ESLint sees.
   const eslint = new FlatESLint({
     cwd,
     overrideConfigFile: config,
@@ -234,8 +234,8 @@ async function configAsJavaScript(
 ): Promise<FileConfig | undefined> {
   const asTypeScript = await configOf(file);
   if (!asTypeScript) return undefined;
-  // Tells an ignored file from an unmatched one. If a made-up name beside it gets the rules, they come from
-  // an entry without `files`, so only that entry's `ignores` can have excluded this file.
+  // Tells an ignored file from an unmatched one. If the made-up `a.ts.cts` gets the rules, they come from an
+  // entry without `files`, so only that entry's `ignores` can have excluded `a.ts`.
   if (!hasRules(asTypeScript) && hasRules(await configOf(`${file}.cts`))) return undefined;
   // The JavaScript name may be ignored, as in a project that compiles in place.
   return (await configOf(file.replace(/tsx?$/, 'js'))) ?? asTypeScript;

@@ -103,13 +103,14 @@ export function findFiles(
         throw new UsageError(`'${argument}' is not a JavaScript or TypeScript file.`);
       }
       named.add(path);
-      return isIgnored(path, false, exclusions) ? [] : [path];
+      return isIgnored(path, /* isFolder */ false, exclusions) ? [] : [path];
     }
     const { folder, glob } = stats ? { folder: path, glob: undefined } : globOf(argument, cwd);
     const isWanted: IsWanted = (entry, isFolder) =>
       !glob || glob.match(relativePath(entry, folder), isFolder);
     const errorsBefore = errors.length;
     const files = statOf(folder)?.isDirectory() ? filesIn(folder, isWanted) : [];
+    // A folder that could not be read has its own error, and may well contain files.
     if (!mayBeEmpty && files.length === 0 && errors.length === errorsBefore) {
       throw new UsageError(
         `No files matching '${argument}' were found.${stats ? ' Ignored files do not count.' : ''}`,

@@ -1,6 +1,4 @@
-/*
- * Decides which paths a search leaves out. Git is asked where it can be, since only it knows what is tracked.
- */
+/* Decides which paths a search leaves out. Git is asked if possible, as only it knows what is tracked. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { listsAbove, listsFor, type Ignored } from '../analysis/project/ignore-lists.js';
@@ -15,7 +13,8 @@ function ignoredByGit(folder: string): Set<string> | undefined {
 
 /** What is ignored in a folder. `outer` is what is ignored in its parent, if the search comes from there. */
 export function ignoredIn(folder: string, cwd: string, outer?: Ignored): Ignored {
-  // Inside the same repository, git's list covers the subfolders too. Patterns gain this folder's own.
+  // Inside the same repository, git's answer (a Set of paths) covers the subfolders too. Without git,
+  // `outer` has the patterns of the .gitignore files above, and this folder's are added.
   if (outer && !existsSync(join(folder, '.git'))) {
     return outer instanceof Set ? outer : listsFor(folder, outer);
   }

@@ -6,7 +6,7 @@ let hasLostOutput = false;
 
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    // A reader such as `head` may stop before the output ends.
+    // EPIPE: a reader such as `head` may stop before the output ends. Any other failure is reported once.
     if (error.code === 'EPIPE' || hasLostOutput) return;
     hasLostOutput = true;
     process.exitCode = 2;

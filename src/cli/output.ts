@@ -6,7 +6,7 @@ import { reasonOf, UsageError } from './usage-error.js';
 
 /**
  * Escapes what a CI runner would execute in a log: `::` at the start of a line, and `##[`, `##vso[` or
- * `##teamcity[` anywhere. In JSON, the escaped text parses to the same string.
+ * `##teamcity[` anywhere. One `:` or `#` becomes `\uXXXX`, which in JSON parses to the same string.
  */
 const withoutCommands = (text: string): string =>
   text.replaceAll(/^([^\S\n]*):(?=:)/gm, '$1\\u003A').replaceAll(/##(?=\w*\[)/g, '#\\u0023');

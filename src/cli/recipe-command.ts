@@ -43,11 +43,11 @@ ${moduleOptionsHelp(RECIPE_CLIENTS)}`;
 const recipeText = (name: RecipeName, choice: ModuleChoice): string =>
   moduleText(`recipes/${choice.client}.${name}`, choice);
 
-/** The sections of a page of the manual. */
+/** The sections of a page of the manual, each starting with its `## ` heading. */
 const sectionsOf = (page: string): string[] =>
   withoutLocalLinks(readFileSync(path.join(packageFolder(), 'docs', page), 'utf8')).split(/^(?=## )/m);
 
-/** A client's page, with its recipes in the chosen form, and the instructions that the packages share. */
+/** A client's page, with each recipe's code block in the chosen language, and "Using a recipe" at its end. */
 function pageText(choice: ModuleChoice): string {
   const language = choice.form === 'ts' ? 'ts' : 'js';
   const usage = sectionsOf('getting-started.md').filter((section) => section.startsWith('## Using a recipe'));

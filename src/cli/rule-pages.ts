@@ -11,7 +11,7 @@ export function ruleNamed(given: string): string {
   throw new UsageError(`There is no rule '${given}'. \`kafka-transactions rule\` lists the rules.`);
 }
 
-/** Markdown without comments and without links to other files. */
+/** Markdown without comments. A link to another file becomes its text, and a link to the web stays. */
 export const withoutLocalLinks = (page: string): string =>
   page
     .replaceAll('\r\n', '\n')

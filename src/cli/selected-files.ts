@@ -19,6 +19,7 @@ export interface Selection {
   readonly onIgnored?: (path: string) => void;
 }
 
+/** Whether a skipped file is worth a note: it mentions Kafka's API, or cannot be scanned. */
 function mayConcernKafka(path: string): boolean {
   const text = readSource(path, MAX_SCANNED_BYTES);
   return text === undefined || mentionsKafkaApi(text);

@@ -126,7 +126,7 @@ export const contextOf = ({ path, config, configuration: { cwd } }: SourceFile):
   languageOptions: config.languageOptions,
 });
 
-/** Why a file need not be parsed. Without types, the selection reads only the text. */
+/** Why a file need not be parsed. Without types, `skipReasonOf` reads only the text, so the cast is safe. */
 export function reasonNotToParse(file: SourceFile): SkipReason | undefined {
   const context = contextOf(file);
   return usesTypes(context)

@@ -28,7 +28,7 @@ import { UsageError } from './usage-error.js';
 
 /** `kafka-transactions taxonomy`: returns the exit code. */
 export function taxonomyCommand(args: readonly string[], io: Io): number {
-  // A negative error code is not an option.
+  // A negative error code such as -185 is not an option, so put `--` before it.
   const code = args.findIndex((arg) => /^-\d+$/.test(arg));
   const given = code < 0 || args.includes('--') ? args : [...args.slice(0, code), '--', ...args.slice(code)];
   const options = {
@@ -144,9 +144,7 @@ function formText({ layers, inner }: Appearance, client: ClientId): string {
 const anyOf = (names: readonly string[]): string =>
   new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names);
 
-/**
- * The operations after which an error leaves a client's producer unusable, although its category does not.
- */
+/** The operations after which an error breaks a client's producer, although KIP-1050 leaves it usable. */
 function operationsThatBreak(row: Row, client: ClientId): Operation[] {
   const { reusableAfterFailedSend, stuckAfterFailedEnd } = profileOf(client).behaviour;
   const raising = appearancesOf(row.id, client).flatMap(({ operations }) => operations);

@@ -40,7 +40,7 @@ const PREFIX = `${NAMESPACE}/`;
 
 /** The value of a string or a number, as a string. */
 const literalOf = (node: TSESTree.Node | null | undefined): string | undefined =>
-  node && node.type !== T.PrivateIdentifier ? staticName(unwrapped(node), true) : undefined;
+  node && node.type !== T.PrivateIdentifier ? staticName(unwrapped(node), /* computed */ true) : undefined;
 
 /** A list's elements, or any other value as a list of one. */
 function elementsOf(value: TSESTree.Node): readonly (TSESTree.Node | null)[] {

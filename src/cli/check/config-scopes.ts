@@ -18,7 +18,7 @@ const matches = (file: string, glob: string): boolean =>
 function admits(property: TSESTree.ObjectLiteralElement, file: string): boolean | undefined {
   if (property.type !== T.Property) return true;
   const key = staticName(property.key, property.computed);
-  if (key === 'basePath') return undefined;
+  if (key === 'basePath') return undefined; // it changes the folder that the globs start from
   if (key !== 'files' && key !== 'ignores') return true;
   const globs = globsIn(property.value);
   if (!globs) return undefined;
@@ -28,7 +28,7 @@ function admits(property: TSESTree.ObjectLiteralElement, file: string): boolean 
   return lastMatch === undefined || lastMatch.startsWith('!');
 }
 
-/** Code in these may be used for some files only, or not at all. */
+/** An entry inside one of these, as in `isCi ? strict : recommended`, may not apply at all. */
 const CONDITIONALS: readonly T[] = [T.ConditionalExpression, T.LogicalExpression, T.IfStatement];
 
 /**

@@ -35,7 +35,10 @@ const LEGACY_CONFIG = /^\.eslintrc(?:\.(?:c?js|json|ya?ml))?$/;
 /** Packages that do not have the plugin in their presets. Any other may be a team's own, and have it. */
 const KNOWN_PACKAGE = /^(?:node:|eslint-config-prettier|(?:@?eslint|@?typescript-eslint|globals)(?:\/|$))/;
 
-/** A relative import or a shared configuration, either of which can add rules and settings. */
+/**
+ * A relative import or a shared configuration, either of which can add rules and settings. `eslint/config`
+ * and `eslint-config-prettier` have the word in their names, but add none of this plugin's.
+ */
 const isOtherConfig = (specifier: string): boolean =>
   specifier.startsWith('.') || (specifier !== 'eslint/config' && /config(?!-prettier)/.test(specifier));
 
@@ -51,6 +54,7 @@ function severitiesIn(
   applies: (at: ConfigNode) => boolean | undefined,
 ): Severities | undefined {
   const { presets, rules, imports } = contents;
+  // Without a preset in sight, the rules may come from code that is not understood, or from another package.
   const mayHideRules = mentionsPlugin(contents) || imports.some((name) => !KNOWN_PACKAGE.test(name));
   if (presets.length === 0 && mayHideRules) return undefined;
   if ([...presets, ...rules].some(({ at }) => applies(at) === undefined)) return undefined;
@@ -105,7 +109,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
     return isComplete ? severitiesIn(contents, applies) : undefined;
   };
 
-  const hasTypes = contents.presets.some(({ isTypeChecked }) => isTypeChecked);
+  const hasTypes = contents.presets.some(({ isTypeChecked }) => isTypeChecked); // these set `types`
   const mayHavePlugin = severitiesAnywhere
     ? Object.keys(severitiesAnywhere).length > 0
     : mentionsPlugin(contents) || installedFolderOf(manifest.name, cwd) !== undefined;

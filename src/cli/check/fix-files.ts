@@ -13,7 +13,7 @@ import { optionsIn } from './severities.js';
 export interface FileChange {
   readonly file: SourceFile;
   readonly text: string;
-  /** The suggestions that were taken. Each says what is left to do. */
+  /** A note for each unsafe fix that was applied. It says what is left to do. */
   readonly notes: readonly Note[];
   /** The reports on the new text. */
   readonly remaining: readonly Report[];
@@ -81,6 +81,7 @@ function changeKeepingBaseline(
 ): FileChange | string | undefined {
   const allowed = allowedIn(baseline, file.name, file.config.ruleIds);
   const before = result.reports.filter((report) => report.file === file.name);
+  // Whether the change lowers a rule's errors below its recorded count, so that the entry needs pruning.
   const freesEntry = ({ remaining }: FileChange): boolean =>
     [...allowed].some(
       ([rule, count]) => errorCount(remaining, rule) < Math.min(count, errorCount(before, rule)),

@@ -50,10 +50,11 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
   // The recipes create the producer, which is the job of the runner or the package here.
   if (finding.hasRunner || finding.producerOwner !== undefined) return undefined;
 
-  const usual = valueFor(DESCRIPTORS[finding.kind].recipe, finding);
+  const usual = valueFor(DESCRIPTORS[finding.kind].recipe, finding); // the recipe for this kind of mistake
   // In a consumer, the consumer recipe takes the place of any other.
   if (servesConsumer(finding)) return usual || remedies.includes('exit') ? 'consumer' : undefined;
 
+  // If the help asks for a new producer and the usual recipe shows none of its remedies, use the publisher.
   const showsHelp = usual !== undefined && agreesWith(usual, remedies);
   const recipe = !showsHelp && remedies.includes('recreate') ? 'publisher' : usual;
   if (finding.timerOverlap) return recipeForTimer(recipe, finding);
@@ -124,8 +125,8 @@ export function recipePointerFor(
 }
 
 /**
- * The recipe that suits the callers of some commits in all checked files. None suits a timer that shares them
- * with other callers.
+ * The recipe that suits the callers of some commits in all checked files: the outbox relay if only one timer
+ * reaches the commits, the publisher if no timer does, and none if a timer shares them with other callers.
  */
 function recipeForCallers(
   commits: readonly string[],

@@ -25,7 +25,7 @@ function countsOf(errors: readonly { readonly rule: string }[]): Map<string, num
 }
 
 /**
- * Undefined if the file needs no second lint, or if that lint fails.
+ * Undefined if the file is not analysed, has no entries or exactly the recorded errors, or if the lint fails.
  *
  * @param allowed - The recorded count of each rule in the file.
  */
@@ -62,7 +62,8 @@ export function lintWithRecordedRules(
   }));
   const counts = countsOf(errors);
   // An error that only this second lint finds is compared with its entry nowhere else. So if any rule
-  // exceeds its count here, no error of the run counts as superseded.
+  // exceeds its count here, no error of the run counts as superseded. A rule that has no entry and only warns
+  // in this run is left out, because warnings are not recorded.
   const hasGrown = rules
     .filter((rule) => allowed.has(rule) || severities[rule] !== 'warn')
     .some((rule) => (counts.get(rule) ?? 0) > Math.max(allowed.get(rule) ?? 0, reported.get(rule) ?? 0));

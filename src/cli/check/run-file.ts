@@ -23,5 +23,6 @@ export const searchedFileOf = ({ source, linted, root }: RunFile): SearchedFile 
   },
 });
 
+/** The first line that has the specifier in quotes, or 0 if none has. */
 export const lineOfImport = ({ source }: RunFile, specifier: string): number =>
   source.text.split('\n').findIndex((line) => line.split(/['"`]/).includes(specifier)) + 1;

@@ -24,14 +24,13 @@ export const isOn = (severities: Severities, rule: string): boolean => (severiti
 export const optionsIn = ({ config }: SourceFile, preset: Preset): RuleSet['options'] =>
   preset === 'eslint' ? config.options : optionsOfPreset(preset);
 
+/** The advisory rules that the ESLint configuration sets to `off`, which also turns off their notes. */
 const advisoryRulesOffIn = ({ config }: SourceFile): Severities =>
   Object.fromEntries(
     ADVISORY_RULES.filter((rule) => config.turnedOff?.includes(rule)).map((rule) => [rule, 'off']),
   );
 
-/**
- * The severities of `--preset` and `--rule`. Without a file, they are those for one that has been deleted.
- */
+/** The severities that `--preset` and `--rule` give a file. For a deleted file, pass none. */
 export function severitiesOf(
   preset: Preset,
   rules: readonly string[] = [],

@@ -23,7 +23,7 @@ function hasTransaction(file: SourceFile): boolean {
 }
 
 /**
- * A file that the configuration ignores explicitly gets no note.
+ * A note for each file with a transaction that gets no rules. One in a global `ignores` gets no note.
  *
  * @param paths - The files for which the configuration turns on none of the plugin's rules.
  */

@@ -35,7 +35,7 @@ export async function explainCommand(args: readonly string[], io: Io): Promise<n
   }
   const { path, line } = parseLocation(argument, io.cwd);
   const configuration = await loadConfiguration({ ...values, cwd: io.cwd });
-  const file = await readSourceFile(path, configuration, true);
+  const file = await readSourceFile(path, configuration, /* isWanted */ true);
   writeMessages([...configuration.warnings], io);
   if ('kind' in file) {
     writeMessages([`${file.file}: ${file.message}`], io);

@@ -44,7 +44,7 @@ export interface ExplainedFile {
 const covers = ({ loc }: TSESTree.Node, line: number): boolean =>
   loc.start.line <= line && line <= loc.end.line;
 
-/** Whether a line is in a function that works on a transaction, or is one that its explanation names. */
+/** Whether a line is in a function that works on a transaction, or the transaction's explanation names it. */
 function concerns(
   { calls, findings, stops, dropped, evidence }: ExplainedTransaction,
   at: FileLine,

@@ -55,7 +55,7 @@ function testText({ test }: Stop): string {
   const names = [...test.errors].filter((row) => row !== 'unknown').sort();
   const errors = [...(test.errors.has('unknown') ? ['unknown errors'] : []), ...names];
   const others = errors.length - MAX_LISTED_ERRORS;
-  // "1 more" would be no shorter than the last name.
+  // A single further error is named, instead of ending the list with "1 more".
   const listed = others > 1 ? [...errors.slice(0, MAX_LISTED_ERRORS), `${others} more`] : errors;
   return ` (\`${shortCode(test.text)}\`${listed.length > 0 ? ` lets through ${LIST.format(listed)}` : ''})`;
 }

@@ -20,6 +20,8 @@ export interface Place {
 }
 
 /**
+ * How well the program handles an error:
+ *
  * - `wrong`: a rule reports it.
  * - `suppressed`: a rule would report it, but a comment turns the report off.
  * - `right`: on every path the error is propagated, or the work is retried.

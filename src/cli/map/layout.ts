@@ -20,7 +20,7 @@ import { worstOf } from './verdicts.js';
 import { HEADINGS, LOST_PATH, MARKS } from './words.js';
 import { counted } from '../terminal/counted.js';
 
-/** One verdict in a cell. */
+/** One line of a cell: how a group of errors is handled, and whether that is right. */
 export interface Entry extends Assessment {
   /** The errors that it is about, unless it is about the whole cell. */
   readonly label?: string | undefined;

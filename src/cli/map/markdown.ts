@@ -57,7 +57,7 @@ function reportLine(file: string, report: MapReport): string {
 
 /**
  * A message quotes code in backticks. The code may hold backticks itself: those that pair with none, or touch
- * another, are text.
+ * another, are text. The split puts the quoted code at the odd indices.
  */
 const escapedMessage = (message: string): string =>
   message

@@ -1,4 +1,4 @@
-/* Turns timelines into the paths that a cell shows. */
+/* Turns timelines, the steps that the analysis records after an error, into the paths that a cell shows. */
 import type { Position, TimelineStep, Timeline } from '../../analysis/timeline-result.js';
 import { isHandled, type Failure } from './handled.js';
 import type { MapStep, Path, Place } from './handling-map.js';
@@ -12,7 +12,7 @@ export interface PathOptions {
   readonly placeAt: (position: Position) => Place;
 }
 
-/** The steps that bear on the verdict. */
+/** The steps that show whether the error is handled. `unseen` marks code that the analysis cannot judge. */
 function relevantSteps(steps: readonly TimelineStep[], failure: Failure): readonly TimelineStep[] {
   const isKnownHandled = isHandled(steps, failure);
   return steps.filter(({ kind }, index) => {

@@ -52,7 +52,7 @@ const APPLICATION_ERROR = 1n;
 
 type Covered = readonly Coverage<Finding>[];
 
-/** The mistakes that belong in a table. A mask of zero means that no error leads to the mistake. */
+/** The mistakes that belong in a table. `mask` has the errors that lead to a mistake, as a bit set. */
 const aboutHandling = (coverage: Covered): Covered =>
   coverage.filter(
     ({ kind, finding, mask }) =>

@@ -77,7 +77,7 @@ function columnWidths(table: TransactionTable, width: number): readonly number[]
   );
   const first = Math.min(MAX_OPERATION_WIDTH, Math.max(MIN_OPERATION_WIDTH, ...names));
   const room = width - first - (columns + 1) * GAP + 1;
-  // Subtracting the index gives the remainder of the division to the first columns.
+  // Subtracting the index makes the widths differ by at most one, with the wider columns first.
   const widths = Array.from({ length: columns }, (_, index) => Math.floor((room - index) / columns));
   return widths.every((cellWidth) => cellWidth >= MIN_CELL_WIDTH) ? [first, ...widths] : undefined;
 }

@@ -11,7 +11,7 @@ export function wrapped(text: string, width: number): string[] {
     let word = given;
     if (line !== '' && line.length + 1 + word.length > width) {
       const room = width - line.length - 1;
-      // A word that fits on no line starts on this one, if it can be broken there. 0 is never a break.
+      // A word that fits on no line starts on this one, if it has a natural break in the room left.
       const cut = word.length > width && room > 3 ? breakIn(word, room) : 0;
       if (isBreak(word, cut)) {
         line = `${line} ${word.slice(0, cut)}`;

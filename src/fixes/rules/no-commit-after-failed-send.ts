@@ -9,7 +9,7 @@ import { rethrown } from '../editing/rethrow.js';
 export const surfacedSend = (context: FixContext): Candidate<'rethrow' | 'removeCatch'>[] =>
   isAbortedAround(context) ? rethrown(context, context.finding.node, /* isSend */ true) : [];
 
-/** Whether an outer `catch` receives the error, or the transaction belongs to the caller. */
+/** Whether other code can abort: an outer `catch`, or the caller of a function that has no begin. */
 function isAbortedAround(context: FixContext): boolean {
   const { node } = context.finding;
   const from = node.parent;

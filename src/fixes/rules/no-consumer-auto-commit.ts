@@ -14,7 +14,7 @@ function settingOf({ client, detail }: Finding): readonly [key: string, block?: 
   const { optionKeys = [], keys = [] } = profileOf(client).consumer?.autoCommit ?? {};
   // Each entry is a path, such as `['kafkaJS', 'autoCommit']`. The last has the lowest precedence.
   const [key = NATIVE_KEY, block] = [...optionKeys, ...keys].at(-1)?.toReversed() ?? [];
-  // `native`: the program has set librdkafka's own key, which overrides the other spelling.
+  // `native`: the program has set librdkafka's `enable.auto.commit`, which overrides `kafkaJS.autoCommit`.
   return detail === 'native' ? [NATIVE_KEY] : [key, block];
 }
 

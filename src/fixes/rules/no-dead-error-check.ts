@@ -40,7 +40,7 @@ export function liveTest(context: FixContext, advised: Advised): Candidate<Messa
   // The test reads a table of codes that does not exist. It is not false: it throws.
   if (finding.quoted?.['property'] === 'throws') return realTable(context);
   const corrections = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
-  // The branch will run for errors that have never reached it.
+  // A corrected test's branch runs for the first time. If that branch is not found, judge the whole handler.
   const branch = corrections.length > 0 ? withoutDeadTest(context)?.dropped : [];
   const ofBranch = safetyOfReaching(context, branch ?? [finding.handler ?? finding.node]);
   return [
@@ -54,14 +54,14 @@ const withoutDeadTest = (context: FixContext): Removal | undefined =>
 
 /**
  * Whether a dead test can be removed without hiding what the program was meant to do. It cannot if it may
- * have been meant to select a retry: by a jump, by setting a flag, or by avoiding a throw, as in `if
- * (isTimeout) log(error); else throw error`.
+ * have been meant to select a retry: by a `continue`, `return` or `break`, by setting a flag, or by avoiding
+ * a throw, as in `if (isTimeout) log(error); else throw error`.
  */
 function isDispensable(context: FixContext, advised: Advised): boolean {
   if (advised === 'removal') return true;
   const { sourceCode } = context;
   const dropped = withoutDeadTest(context)?.dropped;
-  // It is one of several alternatives, so its branch stays.
+  // The test is one of several alternatives, as in `if (isDead || isOther)`, so its branch stays.
   if (!dropped) return advised === 'either';
   const has = (code: TSESTree.Node, types: readonly T[]): boolean =>
     nodesIn(sourceCode, code).some((node) => hasType(node, types));
@@ -109,7 +109,7 @@ function errorsReachingTest({ analysis, finding }: FixContext): readonly ErrorVa
   return [...tables].flatMap((table) => variantsIn(table, table.raised));
 }
 
-/** The row that a protocol code, a protocol name, a librdkafka constant or a Java class name stands for. */
+/** The row of the taxonomy that a protocol code or name, a librdkafka constant or a Java class stands for. */
 export function rowNamed(value: unknown): RowId | undefined {
   if (typeof value === 'number') return rowByProtocolCode(value)?.id;
   if (typeof value !== 'string') return undefined;
@@ -120,7 +120,7 @@ export function rowNamed(value: unknown): RowId | undefined {
 const fieldAt = (variant: ErrorVariant, layer: number, name: string): string | number | boolean | undefined =>
   variant.layers[layer]?.fields[name];
 
-/** Replaces a literal with the client's spelling of the same row. */
+/** Replaces a literal that names an error, such as a Java class, with the client's spelling of that error. */
 function respelled(context: FixContext): Candidate<MessageIds>[] {
   const { quoted } = context.finding;
   const node = expectedIn(context.finding.node);
@@ -171,7 +171,7 @@ export function nearSpelling(
   return closeNames(text, names)[0];
 }
 
-/** The one value of a property with which a row reaches a test. */
+/** The value that a row's errors have in a property, if they all agree and its `typeof` is `type`. */
 function spellingOf(
   arrivals: readonly ErrorVariant[],
   row: RowId,
@@ -239,8 +239,8 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
 function realTable(context: FixContext): Candidate<MessageIds>[] {
   const handler = enclosingCatch(context.finding.node);
   const reaching = handler ? safetyOfReaching(context, [handler.body]) : RUNS_RECOVERY;
-  // The analysis continues past the TypeError, so verification does not see the handler's other mistakes as
-  // new.
+  // The handler's other mistakes take effect only once the test stops throwing. Verification does not see
+  // them as new, because the analysis continues past the TypeError.
   const hidden = context.analysis.allFindings.filter(
     (other) => handler && other.handler === handler && other.kind !== 'dead-test',
   );

@@ -40,13 +40,14 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   const whole = chainEnd(call);
   const place = discardOf(whole);
   const fn = enclosingFunction(whole);
-  // `const transaction = producer.transaction();`
+  // In `const transaction = producer.transaction();` the promise is not discarded, but taken for its result.
   if (call.parent.type === T.VariableDeclarator && context.finding.operation === 'begin' && fn?.async) {
     return [{ change: [inserted(call.range[0], 'await ')], messageId: 'await' }];
   }
   if (!place || !canAwaitIn(fn)) return [];
   const isGuarded = isAbort(context, call) || rejectionHandlerOf(whole) !== undefined;
-  // Unless the error goes to a handler, it must not skip a response or the release of a resource.
+  // Unless the error goes to a handler, it must not skip a response or the release of a resource. An abort
+  // counts as guarded, because `guardFor` gives it a `.catch()` where it needs one.
   if (!isGuarded && !enclosingTry(whole)?.handler && skipsCleanup(context, whole)) return [];
 
   const candidate = awaiting(context, call, place);
@@ -63,7 +64,7 @@ const isAbort = ({ analysis }: FixContext, call: TSESTree.Node): boolean =>
 
 type Discard = TSESTree.ExpressionStatement | TSESTree.UnaryExpression;
 
-/** Awaits a call, or each call that its callback makes. */
+/** Awaits a call. `records.forEach(…)` and `records.map(…)` become a loop that awaits each call in turn. */
 function awaiting(
   context: FixContext,
   call: TSESTree.CallExpression,
@@ -92,8 +93,8 @@ function awaiting(
 }
 
 /**
- * The failure of an abort that is now awaited must neither skip the rest of its handler, nor replace the
- * error being handled.
+ * The `.catch()` for an abort that the fix awaits. Its failure must neither skip the statements after it, nor
+ * replace the error being handled.
  */
 function guardFor(context: FixContext, call: TSESTree.Node): Change {
   const fn = enclosingFunction(call);

@@ -19,7 +19,7 @@ export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
   return change.length > 0 && !isTested(context) ? [{ change, messageId: 'guard' }] : [];
 }
 
-/** Whether an outer handler tests the abort's error, which it would no longer get. */
+/** Whether an outer handler tests the abort's error, which the added `.catch()` would keep from it. */
 const isTested = ({ finding, analysis }: FixContext): boolean =>
   [...analysis.errorTests.values()].some(
     ({ sources, canBeTrue }) => canBeTrue && sources.some(({ id }) => id === finding.error),

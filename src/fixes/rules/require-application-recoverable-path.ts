@@ -33,7 +33,7 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   const { node, detail, error } = context.finding;
   // A rethrow would remove the report, and the next call would still get the broken producer.
   if (detail === 'reconnected' || detail === 'kept') return [];
-  // The callers rely on the status for some errors, and only the user knows for which.
+  // The handler returns a status. Callers rely on that for some errors, and only the user knows for which.
   if (detail === 'status') return [];
   if (detail === 'unawaited') return withAwait(context, node);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
@@ -61,11 +61,12 @@ function withAwait(context: FixContext, call: TSESTree.Node): Candidate<MessageI
   if (!handler || call.parent?.type !== T.ReturnStatement || !enclosingFunction(call)?.async) {
     return [];
   }
-  // The handler has never run for these errors. It will now also get those of the begin and the commit.
+  // With `await`, the handler runs for these errors for the first time, even those of the begin and commit.
   const applicability = passesWorkOn(context, handler) ? PASSES_WORK_ON : weakest(RECONNECTS, IN_DOUBT);
   return [{ change: [inserted(call.range[0], 'await ')], messageId: 'addAwait', applicability }];
 }
 
+/** The fixes for a function that swallows: `.catch((error) => …)`, or the callback in `send(record, …)`. */
 function fromFunction(context: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {
   if (endsScript(fn)) return exitCode(context, fn);
   const isErrorFirst = 'callee' in fn.parent && rejectionHandlerOf(fn.parent) !== fn;

@@ -18,6 +18,7 @@ export function nextOffset(context: FixContext): Candidate<'addOne'>[] {
   const isNumber = profileOf(client).behaviour.offsets === 'number';
   const hasBigInt = target.syntax >= 2020 && target.builtIns >= 2020;
   const globals = hasBigInt ? ['BigInt'] : ['Number', 'String'];
+  // The fix adds `+ 1` to a number. For a string it calls the `globals`, which the file must not shadow.
   const canAdd = isNumber
     ? isNumeric(node.value)
     : globals.every((name) => isGlobalName(sourceCode, name, node));
@@ -52,7 +53,7 @@ function isProcessed(context: FixContext, expression: TSESTree.Node): boolean {
   const inner = convertedIn(node);
   if (inner) return isProcessed(context, inner);
   if (node.type === T.CallExpression) return lastNameOf(node.callee) === 'lastOffset';
-  let record: TSESTree.Node = node;
+  let record: TSESTree.Node = node; // ends as the `payload` of `payload.message.offset`
   while (record.type === T.MemberExpression && !record.computed) record = unwrapped(record.object);
   const declaration = variableOf(sourceCode, record)?.defs[0]?.node;
   const isParameterOrLoopVariable =
@@ -80,6 +81,7 @@ function appendedTo(node: TSESTree.Node): TSESTree.Node | undefined {
 const nextNumber = (value: TSESTree.Node): readonly Piece[] =>
   value === unwrapped(value) ? [value.range, ' + 1'] : ['(', value.range, ') + 1'];
 
+/** `offset` becomes `(BigInt(offset) + 1n).toString()`. An existing `String()` or `BigInt()` is reused. */
 function nextDigits(value: TSESTree.Node, hasBigInt: boolean): readonly Piece[] {
   // Without BigInt, the result is exact up to 2^53.
   if (!hasBigInt) return ['String(Number(', value.range, ') + 1)'];

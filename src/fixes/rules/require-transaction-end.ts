@@ -82,7 +82,10 @@ function beginningOf(context: FixContext): Beginning | undefined {
   return { statement, handle: undefined, abort: `${receiver}.abort()` };
 }
 
-/** Moves the begin before the `try` whose `catch` uses the transaction. */
+/**
+ * Moves the begin out of `try { const tx = await begin(); … } catch { await tx.abort(); }`, whose `catch`
+ * cannot see `tx`. The begin must be the first statement, and it and the `try` must each start a line.
+ */
 function beginMovedBeforeTry(
   { sourceCode }: FixContext,
   { statement, handle }: Beginning,
@@ -135,7 +138,7 @@ function abortBeforeExits(
     const guard = isFailure(exit) ? abortGuardAt(context, exit) : '';
     return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
   });
-  // An abort before a normal exit can reject where the function could not, so callers must be checked.
+  // An abort before a normal exit has no `.catch()`, so its failure reaches the callers.
   const applicability = exits.every(isFailure) ? SAFE : UNKNOWN_CALLERS;
   return change.length > 0 ? [{ change, applicability, messageId: 'abortBefore' }] : [];
 }
@@ -157,7 +160,7 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const [first] = work;
   const last = work.at(-1);
   if (end < 0 || !first || !last || enclosingFunction(statement)?.async !== true) return [];
-  // In a new block, a `using` declaration would release its resource before the commit.
+  // The new block would end a `using` before the commit, and hide its variables from the code after it.
   if (work.some(isUsing) || sharesVariables(sourceCode, work, list.slice(end))) return [];
 
   // Work with a `try` of its own is not wrapped in another, and only whole lines are indented.

@@ -19,7 +19,7 @@ export function ownMethod({ finding, analysis }: FixContext): Candidate<'rename'
       .map(({ name }) => name),
   );
   const [name] = names;
-  if (names.size !== 1 || name === undefined) return [];
+  if (names.size !== 1 || name === undefined) return []; // no equivalent, or several
   return [
     {
       change: [replaced(callee.property.range, name)],

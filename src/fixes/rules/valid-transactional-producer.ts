@@ -18,7 +18,7 @@ function isRequiredString(source: Source, node: TSESTree.Node): boolean {
   return name?.typeAnnotation?.typeAnnotation.type === T.TSStringKeyword && !name.optional;
 }
 
-/** Whether an expression may be undefined: an optional or untyped parameter, a part of one, or a choice. */
+/** Whether an id may be undefined: an optional or untyped parameter, a field of one, `a?.id` or `a && id`. */
 function isOptional(source: Source, expression: TSESTree.Node): boolean {
   const node = resolved(source, expression);
   if (node.type === T.MemberExpression) return node.optional || isOptional(source, node.object);
@@ -35,8 +35,8 @@ function isOptional(source: Source, expression: TSESTree.Node): boolean {
 
 /**
  * Whether the options around a node may also serve sends outside a transaction, which the settings for
- * transactions would slow down or refuse. The signs are an optional id, or `acks: 0` or `acks: 1` in the
- * file.
+ * transactions would slow down or refuse. The signs are a `transactionalId` that is missing or optional, and
+ * `acks: 0` or `acks: 1` anywhere in the file.
  */
 function mayServeNonTransactionalSends(source: Source, node: TSESTree.Node): boolean {
   const options = [...source.getAncestors(node), node].filter((outer) => outer.type === T.ObjectExpression);
@@ -72,7 +72,7 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
   const { node, detail, quoted } = finding;
   if (mayServeNonTransactionalSends(sourceCode, node)) return [];
 
-  // The finding lists several settings to add at once.
+  // The properties that let a restarted producer reuse its id, as code: `producerId: -1n, producerEpoch: -1`.
   const allSettings = quoted?.['settings'];
   if (allSettings !== undefined && node.type === T.ObjectExpression) {
     // A literal such as `-1n` needs ES2020.
@@ -81,6 +81,8 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
     return [{ change, messageId: 'setAll', data: { settings } }];
   }
 
+  // If several properties are missing, `setting` has all of them except the last value, which is `value`:
+  // `idempotent: true, maxInFlightRequests` and `1`.
   const setting = quoted?.['setting'];
   const value = quoted?.['value'];
   if (detail !== 'setting' || setting === undefined || value === undefined) return [];
@@ -91,7 +93,7 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
     { change, messageId: 'setRequired', data: { setting, value }, applicability },
   ];
   if (node.type === T.Property && !node.shorthand) return candidate([replaced(node.value.range, value)]);
-  // A nested setting belongs in an object of its own.
+  // A nested setting, written `a.b`, belongs in an inner object, which this fix does not write.
   if (node.type !== T.ObjectExpression || setting.includes('.')) return [];
   return candidate(appendedProperty(sourceCode, node, ...`${setting}: ${value}`.split(', ')));
 }

@@ -4,7 +4,7 @@ import { notePlace, type Note } from '../result.js';
 
 const MAX_PLACES = 5;
 
-/** The parts of a message that differ between places: a function, an import, or the line of a transaction. */
+/** The parts of a message that differ between places: `send()`, `@Retry`, './kafka', or a.ts:3 after "at". */
 const DETAIL = /`[^`]*\(\)`|`@[^`]*`|(?<= )'[^']*'|(?<= at )\S+:\d+/g;
 
 interface NoteGroup {

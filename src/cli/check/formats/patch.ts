@@ -28,7 +28,7 @@ export async function patchOf(changes: readonly FileChange[], root: string): Pro
   return patches.join('');
 }
 
-/** A patch for standard output. Tabs and line endings stay, so that it still applies. */
+/** A patch for standard output. Tabs, LF and CRLF stay, so that it still applies. A lone CR is escaped. */
 export const printablePatch = (patch: string, paint: Paint): string =>
   patch
     .replaceAll(/[^\t\r\n]+|\r(?!\n)/g, withVisibleControls)

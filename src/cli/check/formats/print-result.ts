@@ -54,6 +54,7 @@ export function printResult(all: CheckResult, { format, patch, output, color }: 
     gitlab: () => jsonText(gitlabIssues(result, pathOf)),
     diff: () => (isPrinted ? printablePatch(patch, paint) : patch),
   }[format]();
+  // These formats show the notes themselves. With any other, or with --output, the notes go to stderr.
   const isForReader = isPrinted && ['terminal', 'concise', 'github'].includes(format);
   // `writeResult` would escape the workflow commands. The annotations already include the errors.
   if (isPrinted && format === 'github') {

@@ -15,7 +15,7 @@ export const countOf = (reports: readonly Report[], severity: Report['severity']
 export const uncheckedIn = ({ notes }: CheckResult): number =>
   notes.filter(({ kind }) => kind === UNCHECKED).length;
 
-/** The number of producers that stay in use after a failure. A note without a key counts as one. */
+/** The number of producers that stay in use after a failure. Notes with one `producerKey` count once. */
 const keptProducersIn = (notes: CheckResult['notes']): number =>
   new Set(notes.filter(({ kind }) => kind === KEPT_PRODUCER).map((note) => note.producerKey ?? note)).size;
 

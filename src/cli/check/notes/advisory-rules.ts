@@ -1,6 +1,6 @@
 /*
- * Applies to the notes what the user has said about `no-unrecovered-producer` and
- * `no-unchecked-transaction`.
+ * `check` prints notes in place of the advisory rules, `no-unrecovered-producer` and
+ * `no-unchecked-transaction`. This file makes a rule's disable comments and reports agree with its notes.
  */
 import { parseSourceFile, type SourceFile } from '../../source-file.js';
 import { suppressedReports } from '../../suppressed-reports.js';

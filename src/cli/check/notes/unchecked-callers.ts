@@ -75,7 +75,7 @@ export const stepLimitNotes = (calls: readonly UncheckedCall[], files: CheckedFi
     return { at, cause: { reason: 'step-limit', message } };
   });
 
-/** @param isLinked - Whether an import already connects a call's file with the function's. */
+/** @param isLinked - Whether an import connects the two files, so that advice to add one would not help. */
 export const untracedCallNotes = (
   calls: readonly (UncheckedCall & { readonly callee: { readonly name: string } })[],
   files: CheckedFiles,

@@ -33,7 +33,7 @@ function isDeclaration(source: Source, member: Member, name: string, specifier: 
   if (RETRYING.test(`${specifier} ${name}`)) return false;
   return (
     DECLARING.test(name) ||
-    // This takes `package:export`. Only the package matters here.
+    // The function takes a name such as `tsoa:Get`. The export is left empty, to ask about the package.
     isNonBlockingMiddleware(`${specifier}:`) ||
     decoratorsOf(member.parent.parent).some(
       ({ expression }) => importedFrom(source, expression) === specifier,

@@ -46,9 +46,7 @@ const isLinkedTo = ({ file, root }: RunFile, target: string): boolean =>
   exportersOf(scanFile(file).imports, file, root).includes(target) ||
   importersOf(file, root).includes(target);
 
-/**
- * Collects the files of a run. Whether the run of another file has traced a begin is known only at the end.
- */
+/** Collects all files before it writes a note, because another file's analysis may still trace a begin. */
 export class UncheckedNotes {
   readonly #untraced: UncheckedTransaction[] = [];
   readonly #decorators: Note[] = [];
@@ -111,6 +109,8 @@ export class UncheckedNotes {
     const all = unfollowedCalls(searched, begins, followed).filter(({ at }) =>
       hasNoNote(sources.get(at.file)?.name ?? ''),
     );
+    // A call with a `target` seems to run that transaction, and gets a note only if it can do harm. One
+    // without is an untraced send, and always gets one.
     const harmful = all.flatMap(({ at, name, target }) => {
       const source = sources.get(at.file)?.source;
       const concern =

@@ -35,8 +35,7 @@ function mayHaveTransactions(file: string): boolean {
 /**
  * One note for each package, by its name, at its first import.
  *
- * @param footprints - A syntax error, or code that is not understood, shows only in an analysis that needs
- *   it.
+ * @param footprints - Only an analysis that needs a file finds that it cannot parse or understand it.
  */
 export function unreadableWrapperNotes(
   places: readonly RunFile[],
@@ -52,7 +51,8 @@ export function unreadableWrapperNotes(
   /** The unreadable file behind an import, in its package or in a wrapper which that package imports. */
   function unreadableFor(specifier: string, file: string, root: string): UnreadableFile | undefined {
     const target = resolveSpecifier(specifier, file, root);
-    // A package such as a compression codec depends on a client too, but hides no transaction.
+    // A package such as a compression codec depends on a client too, but hides no transaction. One in an
+    // archive of Yarn's Plug'n'Play cannot be searched, so it always counts.
     if (target.kind === 'package' && target.unread) {
       const mayHideTransaction = target.unread.obstacle === 'archived' || hasTransactions(target.unread.file);
       return mayHideTransaction ? target.unread : undefined;

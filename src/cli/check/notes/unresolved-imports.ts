@@ -64,10 +64,11 @@ function possibleTargetsOf(
     return inNamedPackage.length > 0 ? inNamedPackage : [...publishers];
   }
 
+  // An unreadable package has a note of its own. Node's modules and the clients are no files of the project.
   if (name === undefined || target.unread || isBuiltin(specifier) || isClientPackage(target.name)) return [];
-  // A declared dependency that is not installed, and is no package of this project, is a real package.
+  // A declared dependency that is no package of this project is a real package, even if it is not installed.
   if (inNamedPackage.length === 0 && declaredRange(file, name) !== undefined) return [];
-  if (installedFolderOf(name, dirname(file)) !== undefined) return [];
+  if (installedFolderOf(name, dirname(file)) !== undefined) return []; // so is any installed one
   // An alias such as `@app/kafka` looks like a package that nobody has declared.
   return inNamedPackage.length > 0 ? inNamedPackage : publishers.filter(() => specifier.includes('/'));
 }
@@ -92,6 +93,8 @@ function seemsToName(
     spellsPath || specifier === packageName || names.some((name) => mentions(declaredExportsOf(file), name));
   if (!isNamed || file === place.file) return false;
 
+  // The import must name the publisher's package, unless the two files are in the same package, or the
+  // package of one depends on that of the other.
   const namesPackage = splitSpecifier(specifier)?.name === (packageName ?? '');
   if (!namesPackage && !areInRelatedPackages(place.file, file)) return false;
   if (spellsPath && afterAlias !== undefined && isMissing(target)) return true;

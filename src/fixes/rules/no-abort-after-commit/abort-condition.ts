@@ -23,9 +23,7 @@ export interface AbortCondition {
 
 const FLAG = 'canAbort';
 
-/**
- * How to tell from `commitError` that a commit must be repeated, or that it has left a transaction to abort.
- */
+/** Code that tells from `commitError` whether to repeat the commit, or to abort. `type` is its annotation. */
 interface CommitErrorTests {
   readonly type: string;
   readonly timedOut: string;
@@ -54,20 +52,21 @@ const COMMIT_ERROR_TESTS: Readonly<Record<ClientId, CommitErrorTests | undefined
 export function abortConditionOf(context: FixContext, abort: TSESTree.Node): AbortCondition | undefined {
   const { finding, sourceCode } = context;
   const commit = finding.related ?? finding.call;
-  // These clients may need a second commit or an abort after a failed commit, so the fix must handle both.
+  // A producer that survives a failed commit may need a second commit or an abort, so the fix handles both.
   if (!profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd) {
     const resumption = commitResumption(context, commit);
     return resumption && conditionWithFlag(context, abort, commit, resumption);
   }
 
-  // The receiver is evaluated twice, so it must not contain a call. Its text ends with the `.` or `?.`.
+  // The receiver is evaluated twice, so it must not contain a call. For `tx?.abort()`, `receiver` is `tx?.`.
   const callee = abort.type === T.CallExpression ? abort.callee : abort;
   const isPath =
     callee.type === T.MemberExpression &&
     !callee.computed &&
     !nodesIn(sourceCode, callee.object).some(isCalled);
   const receiver = isPath && sourceCode.text.slice(callee.range[0], callee.property.range[0]);
-  // Unless the code shows the client, a change cannot rely on `isActive()`: Confluent's stays true.
+  // Unless the code shows the client, a change cannot rely on `isActive()`: Confluent's stays true. The abort
+  // must also be the client's own method, because a helper such as `this.rollBack()` has another receiver.
   const isKnown = finding.client === clientOf(context);
   const canCallIsActive =
     receiver && isKnown && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode);
@@ -101,8 +100,8 @@ function conditionWithFlag(
   let whole: TSESTree.Node | undefined = statement;
   while (whole && !contains(whole, abort)) whole = whole.parent;
   if (!statement || whole?.type !== T.TryStatement || !statementListOf(whole)) return undefined;
-  // Errors after the flag is cleared no longer lead to an abort. So the commit must not be in a loop, or in a
-  // helper that also sends.
+  // Once the flag is cleared, an error leads to no abort. So the commit must not be in a loop, or in a helper
+  // that also sends.
   const isRepeated = someNode(
     whole,
     sourceCode.visitorKeys,
@@ -131,8 +130,7 @@ function commitResumption(context: FixContext, commit: TSESTree.Node): Change | 
   const receiver = calledMethod(commit)?.receiver;
   const { newline, indent, semicolon, quote } = layoutOf(sourceCode);
   const name = receiver ? sourceCode.getText(receiver) : '';
-  // Inside the new callback, TypeScript no longer knows that a field or a reassigned variable is defined, so
-  // add `!`.
+  // In a callback, TypeScript forgets that a field or a reassigned variable is defined: write `this.tx!`.
   const mayBeUnset =
     target.isTyped &&
     receiver &&

@@ -29,7 +29,7 @@ export function abortIfRequired(context: FixContext, commit: TSESTree.Node): Can
   const { sourceCode, finding, analysis } = context;
   const { node: abort, client } = finding;
   const fn = enclosingFunction(abort);
-  const [error] = fn?.parent === commit ? fn.params : [];
+  const [error] = fn?.parent === commit ? fn.params : []; // `commitTransaction((error) => …)`
   if (!hasAbortFlag(client) || error?.type !== T.Identifier || abort.type !== T.CallExpression) return [];
   // After a successful commit there is no error to test.
   const followsSuccess = analysis.allFindings.some(
@@ -60,8 +60,9 @@ function endsFunction(statement: TSESTree.Node): boolean {
 }
 
 /**
- * The call with which the abort's callback passes on the commit's error, if it otherwise only logs how the
- * abort went.
+ * The `done(error)` in `abortTransaction(() => done(error))`: the call that passes on the commit's error. The
+ * fix copies it out of the callback, so it must need neither the callback's `await`, `this` and variables nor
+ * the abort. The callback's other statements may only log how the abort went.
  */
 function errorReportIn(
   context: FixContext,

@@ -54,7 +54,7 @@ export interface LateAbort {
    * reaches the statements after it.
    */
   readonly mayThrow: boolean;
-  /** The tier for no longer running the abort's own error handler after a failed commit. */
+  /** The tier for skipping the abort's own error handler after a failed commit. It may raise an alert. */
   readonly applicability: Applicability;
 }
 
@@ -149,7 +149,7 @@ export function abortOnlyIf(source: Source, { statement, condition }: LateAbort,
   // A comment at the end of the line stays with the abort.
   const range: TSESTree.Range = [statement.range[0], endOfLineComments(source, statement.range[1])];
   const outer = (statementListOf(statement)?.length === 1 ? statement.parent : statement).parent;
-  // An abort that is alone in an `if` gets its condition added to that test.
+  // An abort that is alone in an `if` extends that test: `if (tx && tx.isActive()) { await tx.abort(); }`.
   if (outer?.type === T.IfStatement && !outer.alternate) {
     const old = outer.test;
     const needsParentheses =
@@ -192,7 +192,8 @@ export function conditionalAbort(
   if (!abort) return [];
   const { test, resumes } = abort.condition;
   const handler = handlerOf(finding);
-  // If only the commit can fail, as in `commit().catch(abort)`, the changed code would never abort.
+  // If only the commit can fail, as in `commit().catch(abort)`, the changed code would never abort. A fix
+  // that resumes the commit is the exception, because it sets its flag again if the error asks for an abort.
   const { call, related: commit = call } = finding;
   const isCommitAlone = handler
     ? handler.parent.block.body.every((statement) => statement === awaitingStatement(commit))
@@ -246,7 +247,7 @@ const parameterNameOf = (param: TSESTree.Node | null): string => (param && lastN
 
 /**
  * The tier of a fix that lets the rest of a handler follow a failed commit. The handler must still report
- * that failure: by throwing, by returning a result, or by responding.
+ * that failure: with `throw error`, `return false` or an HTTP response. A bare `return` does not.
  */
 function safetyOfRunning(
   context: FixContext,

@@ -36,8 +36,7 @@ type MessageIds = 'moveCommit' | 'checkActive' | 'rethrowEnded' | 'resumeCommit'
 /** The fixes that keep a failed commit from leading to an abort. */
 export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
   const { call, isInConsumer, related: commit = call } = context.finding;
-  // Only with kafkajs can the commit leave the `try`. The other clients need the abort after a refused
-  // commit.
+  // Only with kafkajs can the commit leave the `try`. Other clients need the abort after a refused commit.
   const simplest = profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd
     ? commitAfterTry(context, commit)
     : abortIfRequired(context, commit);
@@ -59,7 +58,7 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
  * error, it may then retry a commit that has succeeded.
  */
 function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefined): Applicability {
-  if (!attempt || !isUnguarded(context.finding.node)) return SAFE;
+  if (!attempt || !isUnguarded(context.finding.node)) return SAFE; // the abort's error is caught
   const mayRecover = [...context.analysis.errorTests].some(([test, { sources }]) => {
     const testsErrorOfAttempt = sources.some(({ node }) => contains(attempt, node));
     // Only a test in a caller counts, and not one that the `try` statement itself runs.
@@ -70,7 +69,7 @@ function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefine
   return mayRecover ? weakest(RUNS_RECOVERY, IN_DOUBT) : SAFE;
 }
 
-/** Whether a statement is one expression, perhaps under an `if` or in a `try`. */
+/** Whether code is one simple statement, perhaps in an `if` or a `try`: `if (tx) { await tx.abort(); }`. */
 function isSingleStatement(node: TSESTree.Statement): boolean {
   if (node.type === T.IfStatement) return !node.alternate && isSingleStatement(node.consequent);
   if (node.type === T.TryStatement) return !node.finalizer && isSingleStatement(node.block);
@@ -106,6 +105,7 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
   const index = block.body.indexOf(statement);
   // A commit that is nested (-1) cannot move, and one that comes first (0) would leave the `try` empty.
   if (index < 1 || !onlyAborts(context, handler)) return [];
+  // A helper that sends before it commits must stay in the `try`, so that a failed send is still aborted.
   if (!doesOnly(context, commit, ...PASSIVE, 'abort', 'commit')) return [];
 
   // The moved statements would leave the scope of what the block declares.

@@ -23,6 +23,7 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
   if (!abort || (finding !== abortAfterCommit && finding !== swallowed)) return [];
 
   const { test, resumes } = abort.condition;
+  // If the abort throws, a later `log('rolled back')` never follows a commit. With the fix, it would.
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, statementsAfterAbort(abort.statement));
   return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : abort.applicability).map(
     (rethrow) => ({
