@@ -24,7 +24,10 @@ function wordsBeforeBody(code: string): string[] {
   return words;
 }
 
-/** The classes that extend or implement something and are not abstract. */
+/**
+ * The classes that extend or implement something and are not abstract. The text is split at each `class` that
+ * starts a declaration: a name follows, and then `<`, `{`, a comment, `extends` or `implements`.
+ */
 export const derivedClassesIn = (code: string): DerivedClass[] =>
   code
     .split(/\bclass(?<!abstract class)\s+(?=[\w$]+\s*(?:[<{/]|extends\b|implements\b))/)

@@ -43,7 +43,7 @@ function stampOf(file: string, { mtimeMs, ctimeMs, size }: Stats): string {
   const times = `${mtimeMs} ${ctimeMs} ${size}`;
   const isSettled = Math.abs(Date.now() - ctimeMs) > CLOCK_STEP_MS;
   const known = checksums.get(file);
-  if (size > MAX_FILE_BYTES) return times;
+  if (size > MAX_FILE_BYTES) return times; // a file that is too large to parse gets no checksum
   // The file was not read within a clock step of its last change, so its times are enough.
   if (isSettled && known?.times !== times) return times;
   if (isSettled && known?.isSettled) return known.stamp;

@@ -33,7 +33,7 @@ export function isMinified(text: string): boolean {
     end = text.indexOf('\n', start) + 1 || text.length;
     const length = end - start;
     const longLine = length > LONG_LINE ? text.slice(start, end) : undefined;
-    if (longLine?.startsWith('//')) continue;
+    if (longLine?.startsWith('//')) continue; // a long comment, such as an inline source map, is no code
     // Three matches split a line into four parts.
     const hasThreeTightKeywords = longLine?.split(TIGHT_KEYWORD, 4).length === 4;
     balance += hasThreeTightKeywords ? length : -length;

@@ -17,6 +17,7 @@ const JSDOC = /^[ \t]*\/\*\*.*(?:\r?\n[ \t]*\*.*)*$/;
  */
 const TEMPLATE_SIGN = /\\`|\$\{|`(?<opens>[\w$@#{'"`])?/;
 
+/** `export { a }` without `from`, the start of a declaration such as `export const a`, or `export * as a`. */
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
 const COMPILED_EXPORT = /\bexports(?:\.|, ["'])[\w$]+|^__export\([^}]*/gm;

@@ -87,7 +87,7 @@ function partsOf(program: ts.Program, type: ts.Type): readonly ts.Type[] {
   const constraint = checker.getBaseConstraintOfType(type);
   if (constraint && constraint !== type) return [constraint];
   if (TRANSPARENT.has(type.aliasSymbol?.name ?? '')) return type.aliasTypeArguments?.slice(0, 1) ?? [];
-  const declared = 'target' in type ? (type.target as ts.Type) : type;
+  const declared = 'target' in type ? (type.target as ts.Type) : type; // `Bus<T>` for `Bus<Order>`
   return declared.isClassOrInterface() ? checker.getBaseTypes(declared) : [];
 }
 

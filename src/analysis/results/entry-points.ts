@@ -16,7 +16,7 @@ function outcomesOf({ fates }: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[
     for (const { site, call, mask } of origins) {
       const key = `${site.id} ${Object.values(end).join()} ${mask}`;
       const node = seen.has(key) ? undefined : nodeOf(nodes, site);
-      if (!node || !call) continue;
+      if (!node || !call) continue; // a duplicate, not reached through this file, or no operation's error
       seen.add(key);
       const { client, operation } = call.table;
       const outcome = {

@@ -86,7 +86,7 @@ function executionLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reach
     const entry = entrySiteOf(site);
     const firstOperation = operations.find((operation) => entrySiteOf(operation) === entry);
     const cutsTransaction = kind === 'steps' && firstOperation !== undefined;
-    if (!mayHideMistake && !cutsTransaction) return undefined;
+    if (!mayHideMistake && !cutsTransaction) return undefined; // no transaction is involved
 
     const isReportedAtEntry = kind === 'states' || kind === 'steps';
     const node =

@@ -27,6 +27,7 @@ export const CREATES_CLIENT = /\.(?:producer|consumer)\(|\bnew [\w$.]*(?:Kafka|P
 
 export const isIndex = (file: string): boolean => isBarrel(file) || /\bindex\.\w+$/.test(file);
 
+/** Many files (`MAX_SMALL_FILES`) are much code, and so are a few if they are long (`MAX_SMALL_CODE`). */
 const isMuchCode = oncePer(
   (files: readonly string[]): boolean =>
     files.length > MAX_SMALL_FILES ||
@@ -68,16 +69,15 @@ export function hasOnlySchemas(file: string, scope: ProjectScope): boolean {
  */
 export const mayExportClient = perScope((scope) => {
   const { root } = scope;
-  /** Whether an export of a file leads to a transaction, or the file has one or creates a client. */
   const mayHaveClientValue = onceByKey((file: string): boolean => {
     const { transacts, whole, hasExport, names } = reachOf(file, scope);
     return (
-      transacts ||
-      hasExport ||
-      (whole & ~Access.SetUp) !== 0 ||
-      commonMethodsIn(names).size > 0 ||
-      isTransactionFile(file, root) ||
-      CREATES_CLIENT.test(readSource(file) ?? '')
+      transacts || // the file's code may run a transaction
+      hasExport || // a named export leads to one
+      (whole & ~Access.SetUp) !== 0 || // the default export does, other than by only storing a publisher
+      commonMethodsIn(names).size > 0 || // a method with a common name does, such as `invoices.update()`
+      isTransactionFile(file, root) || // the file's text seems to begin or end one
+      CREATES_CLIENT.test(readSource(file) ?? '') // `new Kafka(…)` or `kafka.producer(…)`
     );
   });
   return onceByKey((file: string): boolean => {

@@ -5,8 +5,8 @@ import { withinStack } from '../../support/syntax/within-stack.js';
 import type { AnalysisScope, Subject } from './scope.js';
 
 /**
- * Creates a `Subject` that is lowered on first use. Without `ast`, the text must be the one on disk, and the
- * file is loaded from there.
+ * Creates a `Subject` (the linted file) that is lowered to the IR on first use. Without `ast`, the text must
+ * be the one on disk, and the file is loaded from there.
  */
 export const subjectOf = (
   { text, ast }: Pick<ModuleSource, 'text'> & Partial<Pick<ModuleSource, 'ast'>>,

@@ -106,14 +106,15 @@ export const wiringFilesOf = oncePer((subject: Subject, scope: ProjectScope): st
   const isData = (name: string, other: string): boolean => {
     if (callsInjected(name) || !isInLargePackage(file, root)) return false;
     const { names, passed } = reachOf(other, scope);
-    // A member is data if `other` knows it only as a result. A parameter is, unless `other` passes it.
+    // The member `cursor` is data if `other` knows that name only from a call's result. The parameter
+    // `update` is data unless `other` passes a publisher of that name as an argument.
     return usesInjectedAs('members', name) ? accessOf(names, name) === Access.Result : !passed.has(name);
   };
   // A common name such as `update` counts only where it is called, or comes from a direct importer.
   const mayGet = (name: string, other: string): boolean => {
     const isDistinctive = hasSpread(reachOf(other, scope).names, name, Spread.Distinctive);
     if (isDistinctive || !isCommonName(name, file, root)) return usesInjected(name);
-    if (looksLikeLogLevel(name)) return false;
+    if (looksLikeLogLevel(name)) return false; // `log.error()` is most likely a logger's method
     return dependenciesOf(other, root).includes(file) ? usesInjected(name) : callsInjected(name);
   };
   // The file may pass an injected producer on to an imported helper that runs the transaction.
@@ -134,11 +135,11 @@ export const wiringFilesOf = oncePer((subject: Subject, scope: ProjectScope): st
     if (isKafkaLike && !isDatabaseLike) return true;
     const isOrImports = (target: string): boolean =>
       target === other || dependenciesOf(other, root).includes(target);
-    if (decorators.some(isOrImports)) return true;
+    if (decorators.some(isOrImports)) return true; // `app.decorate('bus', bus)`, and the file mentions `bus`
 
     // In the remaining cases, the importer must have a transaction or a publisher to pass.
     if (!reachesTransactionFile(other, root)) return false;
-    if (hasBoundary && !isDatabaseLike) return true;
+    if (hasBoundary && !isDatabaseLike) return true; // the file may begin or end one on what it is passed
     if (injectableNames(scope)(other).some((name) => mayGet(name, other) && !isData(name, other))) {
       return true;
     }

@@ -76,5 +76,6 @@ export function isCompiled(text: string, file: string, cwd: string): boolean {
   if (hasMappedSource(text, file)) return true;
   const source = typedSourceOf(file, cwd);
   const original = source === undefined ? undefined : readSource(source);
+  // A mark that the TypeScript file has too may be its author's style, so only the other marks count.
   return original !== undefined && marks.some((mark) => !mark.test(original));
 }

@@ -54,8 +54,8 @@ export function requiresClient(folder: string): boolean {
 }
 
 /**
- * Whether the manifest of an installed package allows that it is a wrapper. `isWrapper` in
- * installed-wrappers.ts decides.
+ * Whether the manifest of an installed package allows that it is a wrapper. Outside `@nestjs`, any dependency
+ * on a client or on NestJS's transport is enough, even for development. `isWrapper` then decides.
  */
 export const mayWrapClient = (folder: string): boolean =>
   wrapsClient(folder) ||

@@ -25,6 +25,7 @@ export type Package =
   /** It is declared as a member of the workspace, but there is no such member. */
   | { readonly kind: 'missing' };
 
+/** Captures the path in `file:../bus`, `link:../bus`, `portal:../bus`, `workspace:../bus` and `../bus`. */
 const PATH_RANGE = /^(?:(?:file|link|portal):|(?:workspace:)?(?=\.\.?\/))(.*)/;
 /** `npm:name`, `npm:name@range` and `workspace:name@range`. */
 const ALIAS_RANGE = /^(?:npm:(?=[@a-z])|workspace:(?=.+@))(@?[^@]+)/i;
@@ -51,7 +52,7 @@ export function findPackage(name: string, folder: string, root: string): Package
       : { kind: 'installed', name };
   const packageFolder = packageFolderOf(folder, root);
   if (manifestIn(packageFolder)?.['name'] === name && !dependenciesIn(packageFolder).has(name)) {
-    return packageAt(packageFolder);
+    return packageAt(packageFolder); // a package may import itself by its own name
   }
 
   const declaring =

@@ -100,7 +100,7 @@ function resolveRelative(specifier: string, from: string, root: string): Target 
   return resolvedAs(file, specifier, root);
 }
 
-/** The conditions that an `exports` or `imports` map uses. */
+/** The conditions of an `exports` or `imports` map: all keys but `./subpath`, `#name` and array indices. */
 const conditionsIn = (map: unknown): string[] =>
   typeof map === 'object' && map !== null
     ? Object.entries(map).flatMap(([key, value]) => [

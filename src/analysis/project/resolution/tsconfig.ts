@@ -59,7 +59,7 @@ function findBase(specifier: string, folder: string, root: string): string | und
 const readTsconfig = perProject((file): Fields => readConfig(file, 'jsonc') ?? {});
 
 function optionsOf(file: string, root: string, extending: readonly string[] = []): Options {
-  if (extending.includes(file)) return new Map();
+  if (extending.includes(file)) return new Map(); // `extends` forms a cycle
   const { extends: bases, compilerOptions, files, include, exclude } = readTsconfig(file, root);
   const folder = dirname(file);
   const declaredHere = Object.entries({ ...fieldsOf(compilerOptions), files, include, exclude });

@@ -20,6 +20,7 @@ export function clientEvidenceOf(
   const owners = ownersOf(producer).filter((owner) => owner.kind === 'term');
   const wrapper = modules.find((module) => owners.some(({ shape }) => shape === wrapperShape(module)));
   if (wrapper) return { kind: 'setting', key: wrapper.key };
+  // The producer's creation, or else that of an object that it comes from. A `resource` is a client's object.
   const made = creations.get(producer) ?? owners.find(({ op, site }) => op === 'resource' && site)?.site;
   if (made) return { kind: 'created', at: userSite(made).at };
   return { kind: modules.some((module) => module.client === client) ? 'declared-or-setting' : 'declared' };

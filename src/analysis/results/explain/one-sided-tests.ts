@@ -42,7 +42,7 @@ export function oneSidedTests(
         for (const origin of origins) note(origin, site, 'one-sided');
       }
       for (const [site, origins] of constantTests) {
-        if (!isOneSided(site) || errorTests.has(site)) continue;
+        if (!isOneSided(site) || errorTests.has(site)) continue; // a test of an error is judged above
         for (const origin of origins) note(origin, site, 'constant-test');
       }
     },

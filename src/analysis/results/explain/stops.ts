@@ -107,7 +107,7 @@ export function recordStops(
   }
 
   function noteSilence(origin: ErrorOrigin, silenceReason: SilenceReason | undefined): void {
-    // An answer to the caller matters only where a check has dropped a finding for it.
+    // An `answer`, such as `res.status(500)`, is listed only if a check has dropped a finding because of it.
     if (silenceReason && silenceReason.reason !== 'answer') {
       noteErrorStop(origin, origin.site.beside(silenceReason.at), silenceReason.reason);
     }

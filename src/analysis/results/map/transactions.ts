@@ -177,7 +177,10 @@ class Transactions {
     return handling;
   }
 
-  /** Attaches an open transaction to each error that leaves it open, or to the transaction itself. */
+  /**
+   * Attaches the finding of an open transaction to each error that leaves it open, except those that break
+   * the producer. If there is none, or a path without errors leaves it open too, the transaction gets it.
+   */
   #attachLeftOpen(begin: OperationCall, finding: Finding | undefined): void {
     const { calls, applicationErrors, withoutError } = this.#groupOf(begin);
     const attach = ({ coverage }: Handling, mask: bigint): boolean => {

@@ -283,7 +283,8 @@ const hasOnlyGlobalProducers = ({ operations }: Run): boolean =>
 
 /**
  * Whether to run a module again with the values that its importers pass: if it has reached no transaction, or
- * has only inferred its client. Otherwise the first run is better, because it holds for all callers.
+ * has only inferred its client, is cheap to run again and may be passed its producer. Otherwise the first run
+ * is better, because it holds for all callers.
  */
 const needsWiring = (run: Run): boolean =>
   !hasTransaction(run) ||
@@ -301,7 +302,7 @@ export function runWithContracts(module: IrModule, environment: Environment, ext
         // An installed file is never analysed alone, since nothing in it is reported.
         if (project.isInstalled(file)) return true;
         const owner = project.moduleOf(file);
-        // The contract is undefined while an import cycle is being analysed, which counts as having it.
+        // The contract is undefined while an import cycle is being analysed. The answer is then yes.
         return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
       });
   };

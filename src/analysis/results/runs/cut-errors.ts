@@ -21,7 +21,8 @@ export function cutErrors({ interpreter, fates }: CheckContext): Observer {
   };
   return {
     ended({ errors }, site, reason) {
-      // Any later error is that of the abort which cleans up.
+      // Any later error is that of the abort which cleans up. The cut hides nothing if the first error has
+      // been surfaced, or its producer closed or replaced.
       const [error] = errors;
       if (reason !== 'recursion' || !error || has(error, Status.ClosedOrReplaced | Status.Surfaced)) return;
       // The path may have told other code of the failure.

@@ -18,7 +18,7 @@ const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
   'invalid-producer',
 ]);
 
-/** A test of whether the paths from a site were cut off, as those of its entry point or of its failure. */
+/** Tests whether a site is a failed call whose paths were cut, or is in a caller's entry point that was. */
 export function cutTestOf(limits: readonly Limit[], cutOrigins: ReadonlySet<Site>): (site: Site) => boolean {
   const entries = new Set(limits.flatMap(({ site, isInCaller }) => (isInCaller ? entrySiteOf(site).at : [])));
   return (site) => cutOrigins.has(site) || entries.has(entrySiteOf(site).at);

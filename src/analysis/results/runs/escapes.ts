@@ -79,7 +79,10 @@ function wrappedBy(
   return mayUseOutcome ? wrapped : undefined;
 }
 
-/** Whether an unknown call during a transaction may do some of its work, although it is not given it. */
+/**
+ * Whether an unknown call may work in the open transaction without being given it, as `await hooks.run()`
+ * may. A library's function, a call after an error and a call that is not awaited do not count.
+ */
 const mayWorkInTransaction = (callee: Value, { state, code }: Invocation): boolean =>
   libraryNameOf(callee) === undefined && state.errors.length === 0 && code?.isAwaited !== false;
 
@@ -106,6 +109,7 @@ export const recordEscapes = ({ interpreter }: CheckContext, escapes: Map<Site, 
       at: userSite(site).at,
       begin: begin && lineKeyOf(userSite(begin).at),
       callee: isModelCode(site.at) || isCallResult(callee) ? undefined : code?.path.at(-1),
+      // A library's name is `package:export`. For `bus.events.emit`, the last owner is `bus`.
       specifier: library?.split(':').at(-2) ?? nameIn(ownersOf(callee).at(-1), 'import'),
       wrapped: undefined,
       isFromCaller: interpreter.entry?.kind === 'exported' && library === undefined,

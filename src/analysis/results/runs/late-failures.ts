@@ -5,7 +5,7 @@ import type { Position } from '../../engine/interpreter.js';
 import type { Observer } from '../../kafka/events.js';
 
 export function lateFailures({ interpreter }: CheckContext): Observer {
-  // The engine lets unknown code fail only inside a `try`. Elsewhere, the possible failure is noted here.
+  // In a `try`, the engine lets unknown code fail. Outside one it may not, so the failure is noted here.
   const noteUnhandled = ({ sessions }: State, { site, isInTry }: Position): void => {
     if (!isInTry && sessions.some(({ phase }) => phase === 'committed')) {
       interpreter.coverage.failedLate(site);
@@ -16,7 +16,7 @@ export function lateFailures({ interpreter }: CheckContext): Observer {
       noteUnhandled(call.state, call);
     },
     awaited(state, value, position) {
-      if (value.kind === 'term') noteUnhandled(state, position);
+      if (value.kind === 'term') noteUnhandled(state, position); // an unknown promise may reject
     },
     exit({ state, kind }) {
       if (kind !== 'throw') return;

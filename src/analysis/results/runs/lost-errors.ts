@@ -20,6 +20,7 @@ export function recordLostErrors({ interpreter }: CheckContext, escapes: Map<Sit
     operation(event) {
       const { call, site, name, method, invocation } = event;
       const callback = callbackOf(event) ?? (method.style === 'callback' ? invocation.rest : undefined);
+      // A `term` is a symbolic value. Any other callback is known, and the engine executes it.
       if (callback?.kind !== 'term' || !isOfTransaction(call)) return;
       // Passing an error to the callback of an export or of a route is like throwing it.
       if (isArgument(callback) && interpreter.entry?.kind !== 'callback') return;

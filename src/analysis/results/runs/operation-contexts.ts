@@ -31,6 +31,7 @@ export function recordContexts(
     },
     operation({ state, site }) {
       const entry = interpreter.coverage.current;
+      // A job queue's worker may run one call at a time, and so may a library on the way, such as a lock.
       const isQueued =
         interpreter.entry?.kind === 'worker' || site.chain.some(({ at }) => isLibraryModel(at));
       if (state.errors.length === 0) {

@@ -28,7 +28,7 @@ export function asAsyncFunction(node: Node | undefined): TSESTree.FunctionExpres
       inner.type === T.YieldExpression
         ? nodeAt(inner, T.AwaitExpression, { argument: inner.argument })
         : undefined,
-    (inner) => !('generator' in inner),
+    (inner) => !('generator' in inner), // only functions have this field, and a nested one keeps its `yield`
   );
   return Object.assign(node, { async: true, generator: false });
 }

@@ -24,7 +24,7 @@ import {
 
 /** A private field is compiled to a WeakMap, whose name now serves as the field's. */
 function privateField(at: Node, first: Node, second: Node): Node {
-  // Babel and Oxc pass the map first.
+  // Babel and Oxc pass the map first. Its name starts with `_`, as in `_count`, but `_this` is an object.
   const isMapFirst = /^_(?!this)/.test(nameOf(first) ?? '') && /^(?!_)|^_this/.test(nameOf(second) ?? '');
   const [object, map] = isMapFirst ? [second, first] : [first, second];
   return member(at, object, nodeAt(map, T.PrivateIdentifier, { name: nameOf(map) }));

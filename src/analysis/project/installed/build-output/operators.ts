@@ -63,6 +63,7 @@ export const restoreOptionalCall: Rewrite = (node) => {
   if (!optional || nameOf(property) !== 'call' || method.type !== T.MemberExpression || !receiver) {
     return undefined;
   }
+  // The first argument of `.call` must be the method's own object, or a compiler's variable for it: `_a`.
   const isSameReceiver =
     nameOf(receiver)?.startsWith('_') === true || pathOf(receiver).join() === pathOf(method.object).join();
   if (!isSameReceiver) return undefined;
