@@ -114,7 +114,7 @@ class Run {
       ? interpreter.values.term('wrapped', [interpreter.values.term('error', [], { taint: failure.bit })])
       : value;
     onCatch(interpreter, state, error, site);
-    // The runner's abort and close cannot fail, so they change `state` in place and need no outcomes.
+    // In this model the abort and the close never fail, so they change `state` in place and need no outcomes.
     if (state.sessionOf(producer)?.phase === 'open') this.#operate('abort', state, producer);
     if (failure) this.#operate('close', state, producer);
     onThrow(interpreter, state, error, site);

@@ -152,7 +152,7 @@ function detailOf(event: ClientCall, usesGetter: () => boolean): DetailOf<'inval
   if (style === 'promise' && args.some(isFunction)) {
     return operation === 'begin' ? 'useless-callback' : 'ignored-callback';
   }
-  // A send and a close work without a callback.
+  // A missing callback is not reported for a send or a close.
   const needsCallback = style === 'callback' && operation !== 'send' && operation !== 'close';
   if (needsCallback && !rest && !callbackOf(event)) return 'no-promise';
 

@@ -22,7 +22,7 @@ export function resultsOfCall(interpreter: Interpreter, state: State, call: Term
   // A term with a site only gives a result its identity. Its argument is the call itself (see `callUnknown`).
   if (call.site) return first?.kind === 'term' ? resultsOfCall(interpreter, state, first) : [];
   const callee = first && interpreter.force(state, first);
-  // Calling a generator does not run its body, and asking for a value must not begin or end a transaction.
+  // A generator, and a function that may run a transaction, are not executed for their results.
   if (callee?.kind !== 'closure' || callee.fn.isGenerator || interpreter.project.isTransacting(callee.fn)) {
     return [];
   }

@@ -164,7 +164,7 @@ function canDrop(interpreter: Interpreter, { state, args }: Invocation, statisti
 function skip(interpreter: Interpreter, closure: Closure, call: Invocation): Outcome[] {
   // The function may have connected a new producer, or replaced a closed one.
   if (interpreter.project.isRelevant(closure.fn)) call.state.sessions = [];
-  return callUnknown(interpreter, closure, call, false); // `false`: it affects only its arguments
+  return callUnknown(interpreter, closure, call, false); // `false`: the call is not taken for a recovery
 }
 
 /** Skips a call, or drops its path if that has errors. Reports that need all their paths are withheld. */
