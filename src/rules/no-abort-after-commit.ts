@@ -39,7 +39,7 @@ function abortBeforeCommit(finding: Finding): string {
   const abort = 'Abort only if the commit has not been called';
   if (!finding.isAbortUnguarded) return `${abort}.`;
 
-  // Ask for a rethrow only where the program has a caller for it: not in a consumer, a timer or a route.
+  // A consumer is told to exit instead. A timer, a route or an error-first callback is not told to rethrow.
   const isRethrowRight = !servesConsumer(finding) && !finding.isLastHandler && !finding.isInRoute;
   return isRethrowRight && !isInErrorCallback(finding)
     ? `${abort}, catch the abort's own error, and rethrow the first.`

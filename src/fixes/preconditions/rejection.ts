@@ -202,6 +202,7 @@ function followReference(context: Search, reference: TSESTree.Node, callers: Cal
     context.analysis.operationsAt(parent).size > 0 &&
     !discardOf(parent) &&
     !globalPathOf(context.sourceCode, parent.callee);
-  // A global such as `setTimeout` is no wrapper. One in this file is not followed, so it may drop the error.
+  // A global such as `setTimeout` is no wrapper. A wrapper in this file is not followed, so it counts as a
+  // caller that may not handle the rejection.
   return isWrapper && !localCallee(context, parent) ? followPromise(context, parent, callers) : UNHANDLED;
 }

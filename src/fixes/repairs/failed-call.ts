@@ -112,7 +112,7 @@ function ownHandlingOf(
   if (next) return [next, nextInChain(next) ? undefined : rejectionHandlerOf(next)];
   const attempt = enclosingTry(call);
   if (!attempt || !contains(handler, attempt)) return undefined;
-  // The second `try` can go if the call is its own statement there, after at most logs, waits and aborts.
+  // The second `try` can go if the call is directly in its block, after at most logs, waits and aborts.
   const isAlone =
     !attempt.finalizer &&
     statementsBefore(call, attempt.range[0]).every((statement) =>

@@ -94,7 +94,7 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
   const isSameFailure = rethrows && code.every((statement) => doesOnly(context, statement, ...PASSIVE));
   const closes = code.some((statement) => operationsIn(context, statement).includes('close'));
   const errorName = caughtNameOf(handler);
-  // An error response, such as `res.status(500).end()`, suits any error, so it does not lower the tier.
+  // A response with any HTTP status, as in `res.status(500).end()`, or `next(error)` does not lower the tier.
   const exceptResponses = code.filter((statement) => !isCertainResponse(sourceCode, statement, errorName));
   return [
     {

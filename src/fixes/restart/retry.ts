@@ -45,7 +45,8 @@ export function retryOf(context: FixContext): Retry | undefined {
 
   const begin = beginOf(context, send);
   const shape = send === resend ? inLoop(context, send) : inHandler(context, send, resend);
-  if (!begin || !shape || contains(shape.code, begin)) return undefined; // each attempt begins anew
+  // A retry that contains the begin already starts a new transaction for each attempt.
+  if (!begin || !shape || contains(shape.code, begin)) return undefined;
   // A loop around the retry has sent other records in its earlier iterations.
   if (hasLoopAround(context, shape.code, begin)) return undefined;
   return { ...shape, begin, send, resend, producer: receiverOf(send) };

@@ -58,7 +58,8 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
  * error, it may then retry a commit that has succeeded.
  */
 function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefined): Applicability {
-  if (!attempt || !isUnguarded(context.finding.node)) return SAFE; // the abort's error is caught
+  // This concerns only a commit in a `try`, and an awaited abort whose error is not caught.
+  if (!attempt || !isUnguarded(context.finding.node)) return SAFE;
   const mayRecover = [...context.analysis.errorTests].some(([test, { sources }]) => {
     const testsErrorOfAttempt = sources.some(({ node }) => contains(attempt, node));
     // Only a test in a caller counts, and not one that the `try` statement itself runs.
