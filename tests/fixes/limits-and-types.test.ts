@@ -75,3 +75,14 @@ export const begin = (${parameter}) => new Kafka({}).producer({ idempotent: true
 
   expect(offersOf(code, 'a.ts', /transactional-producer/)[0]?.summary).toMatch(summary);
 });
+
+it.each([
+  ['second', /^(?:autofix|unsafe|editor)/],
+  ['second.message', /^none/],
+])('moves `%s` from a `.catch()` into a `catch` only if it compiles for `unknown`', (logged, tier) => {
+  const retry = `await tx.abort().catch((second) => console.error(${logged}));`;
+  const abort = `try { await tx.abort(); } catch (first) { ${retry} }`;
+  const { summary, output } = offerFor('', 'await tx.send(record);', abort) ?? {};
+
+  expect(summary, output).toMatch(tier);
+});
