@@ -55,6 +55,9 @@ function addsNothing(context: FixContext, body: TSESTree.Node | undefined, befor
  * Replaces the second call with the body of its own error handler, which now gets the first error. If that
  * handler would only log the error again, both are removed.
  *
+ *   catch (error) { await tx.abort().catch((again) => alert(again)); } // before
+ *   catch (error) { await alert(error); }                              // after
+ *
  * @param first - The handler of the first call, whose error is called `name`.
  * @param code - The second call, with its `try`, its `.catch()` or its callback.
  * @param second - The handler of the second call.
@@ -73,11 +76,12 @@ function replacedByHandler(
     ? doesOnly(context, body, ...PASSIVE) && exitsOf([body]).length === 0
     : globalPathOf(sourceCode, second)?.startsWith('console.');
   const isNeedless = onlyLogs && addsNothing(context, body, statementsBefore(code, first.range[0]));
-  // Where the result is returned, or the client calls back, the handler takes the place of the call.
+  // Delete the whole statement, unless its result is returned or other code waits for its callback.
   if (isNeedless && styleOf(context) !== 'callback' && statement && statement.type !== T.ReturnStatement) {
     return deleted(sourceCode, statement);
   }
 
+  // A log needs no `await`, so that goes too.
   const place = onlyLogs && code.parent?.type === T.AwaitExpression ? code.parent : code;
   if (!isHandler(second)) return replaced(place.range, second.range, `(${name})`);
   const uses = usesOf(sourceCode, errorOf(second));
@@ -93,8 +97,11 @@ function replacedByHandler(
 }
 
 /**
- * If the second call has its own `try`, `.catch()` or callback, returns that construct and its handler. The
- * handler is missing if it cannot take the construct's place.
+ * How the second call handles its own error:
+ *
+ * - undefined: it has no `try`, `.catch()` or callback of its own.
+ * - `[construct, handler]`: it has one, whose handler can take the place of the whole construct.
+ * - `[construct, undefined]`: it has one that does more, such as a `try` with a `finally`.
  */
 function ownHandlingOf(
   context: FixContext,
@@ -127,7 +134,8 @@ function ownHandlingOf(
 /** Replaces a call with `throw error`, or with `Promise.reject(error)` where its promise is used. */
 function thrown(context: FixContext, call: TSESTree.Node, name: string): Edit | undefined {
   const value = call.parent?.type === T.AwaitExpression ? call.parent : call;
-  // The whole statement of `const result = await send()`.
+  // `throw` is a statement, so it must replace a whole one: `await send();`, `const result = await send();`,
+  // or `send();` with a synchronous client.
   const stored = value !== call && assigneeOf(call)?.parent?.parent;
   const statement = awaitingStatement(call) ?? (styleOf(context) === 'sync' ? discardOf(call) : stored);
   if (statement) return replaced(statement.range, `throw ${name}${layoutOf(context.sourceCode).semicolon}`);
@@ -228,7 +236,15 @@ function isInCleanUp(handler: Handler): boolean {
   return outer !== undefined && alwaysThrows(outer.body);
 }
 
-/** The repairs for `repetition`, a call in a handler that repeats the failed operation, best first. */
+/**
+ * The repairs for `repetition`, a call in a handler that repeats the failed operation, best first. For
+ * `catch (error) { if (isTimeout(error)) await tx.send(record); else throw error; }` there are two kinds:
+ *
+ * - `failures` act as if the second call had failed too: it becomes `throw error`.
+ * - `guards` make the test before it constant, so that a timeout is handled like the other errors.
+ *
+ * For an abort whose failure is already logged, `deletions` only remove the second abort.
+ */
 export function withoutSecondCall(
   context: FixContext,
   handler: Handler,
@@ -236,6 +252,7 @@ export function withoutSecondCall(
 ): Repair[] {
   const [repeated, call] = callAndChainOf(context, repetition);
   const attempt = attemptOf(handler);
+  // `between` is the code that ran between the two attempts, which the simplifier may then remove.
   const base = { between: [handler], autofix: { is: 'remove-repeat', attempt } } as const;
   const recursion = recursionIn(context, handler, call);
   const limits = recursion ? limitsOfRecursion(context, handler, recursion) : [];
@@ -249,14 +266,18 @@ export function withoutSecondCall(
 
   const hasOwnHandler = ownHandlingOf(context, handler, call) !== undefined;
   const edit = asFailure(context, handler, call, error.name);
+  // An endless recursion in a handler without a `throw` never failed, so the repair adds a rejection there.
   const raisesAt = recursion && !hasOwnHandler && !canThrow(handler) ? handler.parent : undefined;
   const failures: Repair[] = edit ? [{ ...base, change: [...error.binding, edit], raisesAt }] : [];
   const guards = forcedGuard(context, handler, call);
   const deletions = hasOwnHandler ? [] : withoutLoggedAbort(context, handler, call);
+  // If the handler already throws for other errors, a timeout should take that same branch.
   const prefersGuards = !hasOwnHandler && prefersForcedGuard(guards, handler);
   const repairs = prefersGuards ? [...guards, ...failures] : [...failures, ...guards];
+  // During a clean-up, the other repairs would throw the abort's error in place of the original one.
   if (deletions.length > 0 && isInCleanUp(handler)) return [...deletions, ...repairs.map(asSuggestion)];
 
+  // An autofix needs a second call that could be replaced by its failure, whichever repair is preferred.
   // Without a limit, a recursion never passed the error on, so its repair changes what callers see.
   const mayBeAutofix = edit !== undefined && !recursion;
   const [preferred, ...alternatives] = repairs;
