@@ -152,6 +152,17 @@ describe('a JSDoc type', () => {
       expect(fixedWith('abortTransaction')).toMatch(/await producer.abortTransaction\(\)/);
     });
 
+    it('cannot vouch for a type of the same name from a package', () => {
+      const code = `import * as kafka from './kafka.js';
+        export async function publish(record) {
+          /** @type {import('@acme/db').Link} */ const producer = kafka.get();
+          ${RETRY.replaceAll('this.', '')}
+        }`;
+      const files = { 'kafka.js': `${shared('abortTransaction')}\nexport const get = () => shared;` };
+
+      expect(autofixed(code, 'publish.js', files)).toBeUndefined();
+    });
+
     it('must show the abort in the same file', () => {
       const members = 'producer = this.open(); open() { return shared; }';
 

@@ -84,6 +84,9 @@ const isTypedElsewhere = ({ node }: Code): boolean =>
     ? node.superClass !== null
     : !!node.parent && isFunction(node.parent) && 'callee' in node.parent.parent;
 
+const commentsIn = (sources: readonly Source[]): string[] =>
+  [...new Set(sources)].flatMap((source) => source.getAllComments().map(({ value }) => value));
+
 /**
  * The file that may give a call's result its type. A function without `@returns`, such as `getProducer()`,
  * has the type of whatever it returns.
@@ -126,12 +129,14 @@ export function jsDocAllowsAbort(context: FixContext, producer: TSESTree.Node): 
     .filter(({ source }) => source !== context.sourceCode);
   const origins = [...local, ...imported.flatMap(originsOf)];
 
-  const behindCalls = origins.flatMap((code) => fileBehindCall(context, code) ?? []);
-  const files = new Set([...origins.map(({ source }) => source), ...behindCalls]);
-  const comments = [...files].flatMap((source) => source.getAllComments().map(({ value }) => value));
+  const comments = commentsIn(origins.map(({ source }) => source));
   if (!commentsAllowAbort(origins.flatMap(commentsAbout), comments)) return false;
-
   // If the producer's own comments need not have its type, any comment in these files may.
-  const mayHaveOtherType = behindCalls.length > 0 || origins.some(isTypedElsewhere);
-  return !mayHaveOtherType || commentsAllowAbort(comments, comments);
+  if (origins.some(isTypedElsewhere) && !commentsAllowAbort(comments, comments)) return false;
+
+  // The files behind calls come last, so that their types can only withhold the fix, and never vouch for it.
+  const behindCalls = origins.flatMap((code) => fileBehindCall(context, code) ?? []);
+  if (behindCalls.length === 0) return true;
+  const withCallees = [...comments, ...commentsIn(behindCalls)];
+  return commentsAllowAbort(withCallees, withCallees);
 }
