@@ -7,7 +7,7 @@
 import type { DetailOf } from '../analysis/checks/finding-kind.js';
 import type { Finding } from '../analysis/result.js';
 import { createRule } from './create-rule.js';
-import { askingFor, type Advice } from './messages/remedies.js';
+import { advice, askingFor, type Advice } from './messages/remedies.js';
 
 const MESSAGE_IDS = {
   requests: 'requests',
@@ -62,9 +62,12 @@ const REMOVE_TIMEOUT =
   "Remove the queue's `timeout`: when it expires, the next transaction starts although this one is still open.";
 
 function adviceFor({ detail, timerOverlap, isInQueueWithTimeout }: Finding<'concurrent'>): Advice {
-  if (isInQueueWithTimeout) return REMOVE_TIMEOUT;
   const isAboutTimer = timerOverlap !== undefined && ['requests', 'ticks', 'same-id'].includes(detail);
-  return isAboutTimer ? TIMER_ADVICE[timerOverlap] : ADVICE[detail];
+  if (!isAboutTimer) return isInQueueWithTimeout ? REMOVE_TIMEOUT : ADVICE[detail];
+  // Without its timeout, a queue still lets each tick add the same unsent rows.
+  return isInQueueWithTimeout
+    ? advice`${REMOVE_TIMEOUT} ${TIMER_ADVICE[timerOverlap]}`
+    : TIMER_ADVICE[timerOverlap];
 }
 
 export const noConcurrentTransactions = createRule({

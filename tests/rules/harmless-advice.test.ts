@@ -1,5 +1,7 @@
 /* Programs that the usual advice would make worse, if it is followed word for word. */
 import { describe, expect, it } from 'vitest';
+import { checked } from '../cli/checked.js';
+import { project } from '../cli/project.js';
 import { lint } from '../harness/lint.js';
 
 const ASK_OWNER = 'exit the process, or replace the producer in the code that creates it.';
@@ -31,8 +33,25 @@ describe('a producer that other code keeps', () => {
     `const producer = ${CREATE}; export { producer };`,
     `const producer = ${CREATE}; export const audit = new Audit(producer);`,
     `const producer = ${CREATE}; export const audit = createAudit({ producer });`,
+    `const producer = ${CREATE}; export function start() { return createAudit(producer); }`,
   ])('is not closed by its file alone: %s', (declaration) => {
     expect(messageWith(declaration)).toContain(ASK_OWNER);
+  });
+
+  it('is not closed by its class alone if it is lent from a field', () => {
+    const code = `${KAFKAJS} import { Audit } from 'audit';
+      export class Orders {
+        constructor() { this.producer = ${CREATE}; this.audit = new Audit(this.producer); }
+        async publish(record) {
+          const tx = await this.producer.transaction();
+          try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }
+        }
+      }`;
+
+    expect(messageFor('no-abort-after-commit', code)).toContain(ASK_OWNER);
+    expect(messageFor('no-abort-after-commit', code.replace('Audit(this.producer)', 'Audit()'))).toContain(
+      'disconnect it',
+    );
   });
 
   it('is replaced by its file if only its methods are called', () => {
@@ -76,6 +95,32 @@ describe("a route with the Java client's API, whose overlapping requests no rule
 
   it('is not told so if it has a lock', () => {
     expect(messageWith('mutex.runExclusive(() => publish(request.body))')).toMatch(/transaction starts\.$/);
+  });
+});
+
+describe("a publisher with the Java client's API", () => {
+  const PUBLISHER = `import { KafkaProducer } from 'acme-kafka';
+    const producer = new KafkaProducer({ 'transactional.id': 'orders' });
+    export async function publish(record) {
+      await producer.beginTransaction();
+      try {
+        await producer.send(record);
+        await producer.commitTransaction();
+      } catch (error) { await producer.abortTransaction(); throw error; }
+    }`;
+
+  it('is told to run one transaction at a time if another file calls it, which may be a route', async () => {
+    const caller = "import { publish } from './publish.js'; export const place = (order) => publish(order);";
+    const { reports } = await checked(project({ 'publish.js': PUBLISHER, 'orders.js': caller }));
+
+    expect(reports.find(({ file }) => file === 'publish.js')?.help).toContain(ONE_AT_A_TIME);
+  });
+
+  it('is told to skip ticks if a timer calls it, because a queue would send its rows twice', () => {
+    const timer = `${PUBLISHER.replace('export ', '')} import { db } from 'acme-db';
+      setInterval(async () => { await publish(await db.unsent()); }, 1000);`;
+
+    expect(messageFor('no-abort-after-commit', timer)).toMatch(/starts\. Skip timer ticks during a run\.$/);
   });
 });
 

@@ -40,3 +40,12 @@ it.each([
 
   expect(reports.map(({ message }) => message)).toEqual(expected);
 });
+
+it('still tells a timer on that queue to skip its ticks', () => {
+  const timer = 'setInterval(() => queue.add(() => publish(unsent())).catch(console.error), 1000);';
+  const reports = lint(`${server('{ concurrency: 1, timeout: 5000 }')}\n${timer}`, 'server.js', 'all');
+
+  expect(reports.find(({ rule }) => rule === 'no-concurrent-transactions')?.message).toMatch(
+    /Remove the queue's `timeout`.* Skip a tick until/,
+  );
+});

@@ -108,7 +108,7 @@ it('tells a timer to skip ticks', () => {
   const project = new TestProject({ 'bus.js': code }, { ...plugin.configs.strict, rules });
 
   expect(project.messages('bus.js').map(({ message }) => message)).toEqual([
-    'A failed commit can leave `producer` unusable, and no recovery was found, unless `alerts.post(error)` (line 16) leads to one. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. Skip a tick while the previous run is in progress.',
+    'A failed commit can leave `producer` unusable, and no recovery was found, unless `alerts.post(error)` (line 16) leads to one. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. Skip timer ticks during a run.',
   ]);
 });
 

@@ -221,9 +221,11 @@ describe('an unguarded abort after a commit', () => {
         });
       }`),
     ],
-  ])('is not told to rethrow in %s', (_, code) => {
+  ])('is not told to rethrow in %s', (place, code) => {
+    const forTimer = place === 'a timer' ? ' Skip timer ticks during a run.' : '';
+
     expect(helpFor(code)).toEqual([
-      `${ABORT}, and catch the abort's own error. ${ALWAYS} ${replace('disconnect')}`,
+      `${ABORT}, and catch the abort's own error. ${ALWAYS} ${replace('disconnect')}${forTimer}`,
     ]);
   });
 

@@ -158,7 +158,7 @@ async function discard(record) {
       "import cron from 'node-cron'; cron.schedule('* * * * *', async () => discard(await load()));";
 
     expect(textsOf(confluent(discarding(ON_TIMEOUT) + job))).toEqual([
-      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and no later transaction can begin. ${HELP}`,
+      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and no later transaction can begin. ${HELP} Skip timer ticks during a run.`,
     ]);
   });
 
@@ -202,9 +202,7 @@ async function publish(record) {
 }
 setTimeout(async () => { const row = await db.next(); await publish(row); await db.markSent(row.id); }, 1000);`);
 
-    expect(textsOf(code)).toEqual([
-      expect.stringMatching(/Abort, and end the whole run without marking its records as sent\./),
-    ]);
+    expect(textsOf(code)).toEqual([expect.stringMatching(/Abort, and do not mark the records as sent\./)]);
   });
 
   it('is not told to throw from an error-first callback', () => {

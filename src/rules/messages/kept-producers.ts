@@ -16,7 +16,7 @@ export const KEPT_PRODUCER_MESSAGES = {
     help: '{{recovery}} If a consumer calls this, always exit. If a function of yours recovers, list it in the setting `surface`.',
   },
   inConsumer: { problem: PROBLEM, help: '{{recovery}}' },
-  inTimer: { problem: PROBLEM, help: '{{recovery}} Skip a tick while the previous run is in progress.' },
+  inTimer: { problem: PROBLEM, help: '{{recovery}}' },
 } as const satisfies Record<string, Wording>;
 
 export function messageIdOf(kept: KeptProducer): keyof typeof KEPT_PRODUCER_MESSAGES {
@@ -32,10 +32,18 @@ function reactionText({ reaction }: KeptProducer, folder: string | undefined): s
   return `, unless \`${code}\` (${file === undefined ? 'line ' : `${file}:`}${line}) leads to one`;
 }
 
+const TIMER_OVERLAPS = {
+  consumer: undefined,
+  timer: 'ticks',
+  'timer-and-others': 'other-callers',
+  others: undefined,
+} as const;
+
 function recoveryOf(kept: KeptProducer): Advice {
   const isInConsumer = kept.calledBy === 'consumer';
   return recoveryAfterAbort({
     ...kept,
+    timerOverlap: TIMER_OVERLAPS[kept.calledBy],
     isInConsumer,
     // The consumer's handler may be in another file, so it is not known which errors it catches.
     catchesBadRecords: isInConsumer,

@@ -20,6 +20,7 @@ export type Situation = Pick<
   | 'client'
   | 'ownsProducer'
   | 'hasUnreportedOverlap'
+  | 'timerOverlap'
   | 'hasProducerPerCall'
   | 'producerOwner'
   | 'isInConsumer'
@@ -46,6 +47,16 @@ export function keepsProducerAfterAbort(situation: Situation): boolean {
   return isSharedProducer && profileOf(client).isJavaPort === true;
 }
 
+/** An overlapping call fails to begin, and its handler would then close the producer under the first call. */
+function noOverlapAdvice({ timerOverlap, hasUnreportedOverlap }: Situation): Advice | undefined {
+  if (!timerOverlap)
+    return hasUnreportedOverlap ? askingFor('queue', 'Run the transactions one at a time') : undefined;
+
+  // With only a queue, each tick would read the same unsent rows and queue them again.
+  const needsQueueToo = hasUnreportedOverlap && timerOverlap !== 'ticks';
+  return needsQueueToo ? 'Queue calls, and skip ticks during a run' : 'Skip timer ticks during a run';
+}
+
 /** What to do once the producer is broken, without the final full stop. */
 export function recoveryAction(situation: Situation): Advice {
   const { client, ownsProducer, hasProducerPerCall, producerOwner } = situation;
@@ -63,8 +74,8 @@ export function recoveryAction(situation: Situation): Advice {
   const replacement = ownsProducer
     ? advice`${replace}: ${close} it, ignoring errors, and create a new one when the next transaction starts`
     : advice`${askingFor('exit', 'exit the process')}, or ${replace} in the code that creates it`;
-  if (!situation.hasUnreportedOverlap) return replacement;
-  return advice`${replacement}. ${askingFor('queue', 'Run the transactions one at a time')}`;
+  const noOverlap = noOverlapAdvice(situation);
+  return noOverlap ? advice`${replacement}. ${noOverlap}` : replacement;
 }
 
 /** The start of the remedy, which says after which errors to act. */

@@ -11,7 +11,7 @@ import { ownersOf, untyped, type Value } from '../../domain/values.js';
 import type { IrModule } from '../../ir/instructions.js';
 import { calleeNameOf } from '../../ir/uses.js';
 import { looksLikeProducerCreation } from '../../name-guesses/clients.js';
-import { find, nodesOf, type Node } from '../../project/references.js';
+import { constantKeyOf, find, nodesOf, type Node } from '../../project/references.js';
 import type { Run } from '../runs/run-checks.js';
 
 /** The call of a known client that has created a producer, such as `kafka.producer(options)`. */
@@ -43,21 +43,26 @@ function keepsValue({ code, sources, fn, module }: Node, value: Node): boolean {
   if (code.op !== 'call' || sources.get(code.receiver) === value) return false;
   // `promisify(producer.commitTransaction).bind(producer)` stays in this file.
   if (calleeNameOf(code) === 'bind') return false;
-  // A call at the top level sets other code up, as `createAudit(producer)` does.
-  return code.form === 'new' || fn === module.main;
+  if (code.form === 'new' || fn === module.main) return true;
+  // A function of another file may set something up with it, as `createAudit(producer)` does.
+  return module.imports.has(code.path[0] ?? '');
 }
 
-/** Whether the variable that gets a created producer is exported, or is given to other code to keep. */
+const isKept = (read: Node): boolean => read.users.some((user) => keepsValue(user, read));
+
+/** Whether the variable or field that gets a created producer is exported, or given to other code to keep. */
 function isLent(creation: Node): boolean {
   const { module, users } = creation;
   return users.some((user) => {
-    if (user.code.op === 'await' || user.code.op === 'hasType') return isLent(user);
-    if (user.code.op !== 'write') return false;
+    const { code } = user;
+    if (code.op === 'await' || code.op === 'hasType') return isLent(user);
+    if (code.op === 'store') return find(module, 'load', constantKeyOf(code.key)).some(isKept);
+    if (code.op !== 'write') return false;
 
-    const { variable } = user.code;
+    const { variable } = code;
     const isTopLevel = module.variables.get(variable.name) === variable;
     if (isTopLevel && [...module.exports.values()].includes(variable.name)) return true;
-    return find(module, 'read', variable).some((read) => read.users.some((use) => keepsValue(use, read)));
+    return find(module, 'read', variable).some(isKept);
   });
 }
 

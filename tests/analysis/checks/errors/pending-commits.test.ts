@@ -37,7 +37,7 @@ it('reports the begin of the next call', () => {
     {
       rule: 'no-defunct-producer-reuse',
       line: 7,
-      message: `If \`commit()\` (line 9) times out, that commit stays pending, and no later transaction can begin. ${HELP.replace('do not resend the records', 'leave the records to the next run (readers must skip duplicates)')}`,
+      message: `If \`commit()\` (line 9) times out, that commit stays pending, and no later transaction can begin. ${HELP.replace('do not resend the records', 'leave the records to the next run (readers must skip duplicates)')} Skip timer ticks during a run.`,
     },
   ]);
 });
