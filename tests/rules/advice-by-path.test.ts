@@ -307,7 +307,7 @@ it('a record that is too large is no example of an error that breaks a librdkafk
   `);
 });
 
-const END_RUN = 'Do not mark the records as sent';
+const END_RUN = 'End the whole run without marking its records as sent';
 
 it.each([
   ['setInterval(() => flush().catch((error) => console.error(error)), 1000);', END_RUN],

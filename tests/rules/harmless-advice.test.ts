@@ -5,7 +5,7 @@ import { project } from '../cli/project.js';
 import { lint } from '../harness/lint.js';
 
 const ASK_OWNER = 'exit the process, or replace the producer in the code that creates it.';
-const ONE_AT_A_TIME = 'Run the transactions one at a time.';
+const QUEUE = 'Queue calls, and let a busy timer skip ticks.';
 const HANDLE_INPUT = 'Handle invalid input before the begin.';
 
 function messageFor(rule: string, code: string): string | undefined {
@@ -89,8 +89,8 @@ describe("a route with the Java client's API, whose overlapping requests no rule
     express().post('/orders', async (request, response) => { await ${call}; response.sendStatus(202); });`;
   const messageWith = (call: string): string | undefined => messageFor('no-abort-after-commit', route(call));
 
-  it('is told to run one transaction at a time, or it would close the producer under another request', () => {
-    expect(messageWith('publish(request.body)')).toContain(`next transaction starts. ${ONE_AT_A_TIME}`);
+  it('is told to queue its calls, or it would close the producer under another request', () => {
+    expect(messageWith('publish(request.body)')).toContain(`next transaction starts. ${QUEUE}`);
   });
 
   it('is not told so if it has a lock', () => {
@@ -109,11 +109,11 @@ describe("a publisher with the Java client's API", () => {
       } catch (error) { await producer.abortTransaction(); throw error; }
     }`;
 
-  it('is told to run one transaction at a time if another file calls it, which may be a route', async () => {
+  it('is told to queue its calls if another file calls it, which may be a route or a timer', async () => {
     const caller = "import { publish } from './publish.js'; export const place = (order) => publish(order);";
     const { reports } = await checked(project({ 'publish.js': PUBLISHER, 'orders.js': caller }));
 
-    expect(reports.find(({ file }) => file === 'publish.js')?.help).toContain(ONE_AT_A_TIME);
+    expect(reports.find(({ file }) => file === 'publish.js')?.help).toContain(QUEUE);
   });
 
   it('is told to skip ticks if a timer calls it, because a queue would send its rows twice', () => {
@@ -122,6 +122,16 @@ describe("a publisher with the Java client's API", () => {
 
     expect(messageFor('no-abort-after-commit', timer)).toMatch(/starts\. Skip timer ticks during a run\.$/);
   });
+});
+
+it('tells a timer to end its run, or a later row would move its cursor past the failed one', () => {
+  const relay = `${KAFKAJS} import { db } from 'acme-db'; const producer = ${CREATE};
+    setInterval(async () => {
+      const tx = await producer.transaction();
+      try { await tx.commit(); await db.saveCursor(); } catch (error) { console.error(error); }
+    }, 1000);`;
+
+  expect(swallowedMessageFor(relay)).toContain('End the whole run without marking its records as sent.');
 });
 
 describe('a route that validates its request inside the `try`', () => {

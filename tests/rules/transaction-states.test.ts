@@ -202,7 +202,9 @@ async function publish(record) {
 }
 setTimeout(async () => { const row = await db.next(); await publish(row); await db.markSent(row.id); }, 1000);`);
 
-    expect(textsOf(code)).toEqual([expect.stringMatching(/Abort, and do not mark the records as sent\./)]);
+    expect(textsOf(code)).toEqual([
+      expect.stringMatching(/Abort, and end the whole run without marking its records as sent\./),
+    ]);
   });
 
   it('is not told to throw from an error-first callback', () => {

@@ -49,12 +49,14 @@ export function keepsProducerAfterAbort(situation: Situation): boolean {
 
 /** An overlapping call fails to begin, and its handler would then close the producer under the first call. */
 function noOverlapAdvice({ timerOverlap, hasUnreportedOverlap }: Situation): Advice | undefined {
-  if (!timerOverlap)
-    return hasUnreportedOverlap ? askingFor('queue', 'Run the transactions one at a time') : undefined;
-
-  // With only a queue, each tick would read the same unsent rows and queue them again.
-  const needsQueueToo = hasUnreportedOverlap && timerOverlap !== 'ticks';
-  return needsQueueToo ? 'Queue calls, and skip ticks during a run' : 'Skip timer ticks during a run';
+  // With only a queue, each tick of a timer would read the same unsent rows and queue them again.
+  if (timerOverlap) {
+    const needsQueueToo = hasUnreportedOverlap && timerOverlap !== 'ticks';
+    return needsQueueToo ? 'Queue calls, and skip ticks during a run' : 'Skip timer ticks during a run';
+  }
+  if (!hasUnreportedOverlap) return undefined;
+  // The callers may include a timer in another file.
+  return askingFor('queue', 'Queue calls, and let a busy timer skip ticks');
 }
 
 /** What to do once the producer is broken, without the final full stop. */

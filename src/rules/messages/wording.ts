@@ -124,7 +124,9 @@ export function ifResumable({ client }: Finding): string {
 
 /** How to pass a failure on. A timer's run must end altogether, or it would mark the records as sent. */
 export const passFailureOn = (finding: Finding, rethrow?: string): string =>
-  finding.isLastHandler ? 'do not mark the records as sent' : passErrorOn(finding, rethrow);
+  finding.isLastHandler
+    ? 'end the whole run without marking its records as sent'
+    : passErrorOn(finding, rethrow);
 
 /** What to do with a transaction that accepts only an abort. */
 export const abortAdvice = (finding: Finding): Advice =>
