@@ -112,7 +112,7 @@ it.each([
   'if (isStopping) return; await relay(rows); console.log(rows.length);',
   'if (isVerbose) console.log(rows.length); await relay(rows);',
   'if (rows.length === 0) return; await relay(rows.filter(isValid));',
-  'if (rows.length === 0) return; await relay(filterValid(rows));',
+  'if (rows.length === 0) return; await relay(_.filter(rows, isValid));',
   'if (rows.length === 0) return; await relay(await pending(rows));',
   'const urgent = urgentIn(rows); if (urgent.length > 0) await relay(restOf(rows));',
   'await relay([...rows]);',
@@ -140,6 +140,10 @@ it.each([
   'if (rows.length + late.length > 0) await relay([...rows, ...late]);',
 ])('knownFalse: a list that is built from the tested one is not traced: `%s`', (body) => {
   expect(rulesWithImporter(body)).toEqual(['require-transaction-end']);
+});
+
+it('knownMiss: a function that converts the tested list is not read, so one that drops rows is accepted', () => {
+  expect(rulesWithImporter('if (rows.length === 0) return; await relay(filterValid(rows));')).toEqual([]);
 });
 
 const INDEXED = 'for (let i = 0; i < records.length; i++) { await tx.send(records[i]); count++; }';

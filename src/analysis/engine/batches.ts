@@ -1,7 +1,6 @@
 /* Traces a list back to where it comes from, through the steps that keep it empty or not. */
 import type { Call, Operand, Register, Variable } from '../ir/instructions.js';
 import { calleeNameOf } from '../ir/uses.js';
-import { looksLikeFilter } from '../name-guesses/records.js';
 import { find, constantKeyOf, nodesOf, type Node } from '../project/references.js';
 
 /** Where a list comes from. For `job.rows.map(toRecord)`, `root` is `job` and `keys` has `rows`. */
@@ -88,13 +87,13 @@ export function batchOf(node: Node, keys: readonly string[] = [], depth = 0): Ba
 
 /**
  * The lists that a batch was converted from: `rows` for `toRecords(rows)` and `rows.flatMap(split)`. Such a
- * call could return an empty list, but a caller that tests `rows` is taken to know that it does not. A filter
- * and an awaited query, such as `await findPending(tenants)`, are no conversions.
+ * call could return an empty list, but a caller that tests `rows` is taken to know that it does not.
+ * `filter()` and an awaited query, such as `await findPending(tenants)`, are no conversions.
  */
 export function convertedBatchesOf({ root, keys }: Batch): Batch[] {
   if (!('code' in root) || root.code.op !== 'call' || keys.length > 0) return [];
   const { code, sources } = root;
-  if (code.isAwaited || looksLikeFilter(calleeNameOf(code))) return [];
+  if (code.isAwaited || calleeNameOf(code) === 'filter') return [];
 
   const input = sources.get(calleeNameOf(code) === 'flatMap' ? code.receiver : code.args[0]?.value);
   if (!input) return [];

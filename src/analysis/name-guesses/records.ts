@@ -55,7 +55,3 @@ export const looksLikeFixedField = (name: string): boolean =>
   /^(?:id|key|topic|header|data|payload|body|message|record|event|request|param|batch)s?$/.test(
     wordsIn(name).at(-1) ?? '',
   );
-
-/** `filterValid(rows)` may return an empty list for a full one. This can add a report. */
-export const looksLikeFilter = (name: string): boolean =>
-  /filter|^(?:reject|select|find|only|without|exclude|remove|drop|keep|difference|compact)/i.test(name);
