@@ -1,5 +1,6 @@
 /* Programs that the usual advice would make worse, if it is followed word for word. */
 import { describe, expect, it } from 'vitest';
+import { MAX_MESSAGE_LENGTH } from '../../src/rules/messages/full-message.js';
 import { checked } from '../cli/checked.js';
 import { project } from '../cli/project.js';
 import { lint } from '../harness/lint.js';
@@ -132,6 +133,25 @@ it('tells a timer to end its run, or a later row would move its cursor past the 
     }, 1000);`;
 
   expect(swallowedMessageFor(relay)).toContain('End the whole run without marking its records as sent.');
+});
+
+it("tells a timer with the Java client's API when to abort, or its transaction would stay open", () => {
+  const relay = `import { KafkaProducer } from 'acme-kafka'; import { db } from 'acme-db';
+    const producer = new KafkaProducer({ 'transactional.id': 'relay' });
+    setInterval(async () => {
+      const rows = await db.unsent();
+      try {
+        producer.beginTransaction();
+        await producer.send(rows);
+        await producer.commitTransaction();
+        await db.markSent(rows);
+      } catch (error) { console.error(error); }
+    }, 1000);`;
+
+  const message = swallowedMessageFor(relay);
+
+  expect(message).toContain('as sent. Abort only after TransactionAbortableException.');
+  expect(message?.length).toBeLessThanOrEqual(MAX_MESSAGE_LENGTH);
 });
 
 describe('a route that validates its request inside the `try`', () => {
