@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: d3aff5b9a8577b3a77ae151623f2874eeb365775
+    rev: 6dd7ddcf39791d255e5b9140f6273e1171e8f471
     hooks:
       - id: kafka-transactions
         args: [--fix]
