@@ -220,11 +220,15 @@ describe('a dead check', () => {
   const offer = (handler: string): string | string[] => offerOf('no-dead-error-check', program(handler));
 
   it('gets the spelling that it nearly has', () => {
+    expect(offer("producer = make(); if (e.type === 'INVALID_PRODUCER_EPOC') process.exit(1);")).toEqual([
+      'Replace with INVALID_PRODUCER_EPOCH. Check that a supervisor restarts the process.',
+    ]);
+  });
+
+  it('gets no other spelling if it guards the only recovery, which unknown errors would still skip', () => {
     const handler = "if (e.type === 'INVALID_PRODUCER_EPOC') producer = make();";
 
-    expect(offer(handler)).toEqual([
-      'Replace with INVALID_PRODUCER_EPOCH. Check that your recovery code suits the errors that now reach it.',
-    ]);
+    expect(offer(handler)).toEqual([]);
     expect(describedMessagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
       expect.stringMatching(/^This handler recovers only from the errors that it recognises/),
       "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here, so this branch never runs. Remove the check and recover after every error, but never resend after a failed commit.",

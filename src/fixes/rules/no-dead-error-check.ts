@@ -37,16 +37,16 @@ export function liveTest(context: FixContext, advised: Advised): Candidate<Messa
   const { finding } = context;
   // Correcting the test would start a resend or a second abort.
   if (finding.detail === 'repeats') return removal(context);
+  const removals = limited(removal(context), isDispensable(context, advised) ? SAFE : MAY_BE_INTENDED);
+  // The test guards the only recovery. A corrected one would still skip it after an unknown error.
+  if (finding.detail === 'recovers') return removals;
   // The test reads a table of codes that does not exist. It is not false: it throws.
   if (finding.quoted?.['property'] === 'throws') return realTable(context);
   const corrections = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
   // A corrected test's branch runs for the first time. If that branch is not found, judge the whole handler.
   const branch = corrections.length > 0 ? withoutDeadTest(context)?.dropped : [];
   const ofBranch = safetyOfReaching(context, branch ?? [finding.handler ?? finding.node]);
-  return [
-    ...limited(corrections, weakest(ofBranch, safetyForOtherFiles(context))),
-    ...limited(removal(context), isDispensable(context, advised) ? SAFE : MAY_BE_INTENDED),
-  ];
+  return [...limited(corrections, weakest(ofBranch, safetyForOtherFiles(context))), ...removals];
 }
 
 const withoutDeadTest = (context: FixContext): Removal | undefined =>
