@@ -45,12 +45,17 @@ function messageIdOf({ client, detail, mayBeWrapped }: Finding<'abortable-test' 
 }
 
 /** The advice to recover, after the first sentence of the help. Empty if the code recovers already. */
-function thenRecover(finding: Finding): Advice {
+function thenRecover(finding: Finding<'abortable-test' | 'abort-loop'>): Advice {
   if (finding.isRecovered) return '';
   // A consumer is told to exit, which cannot be left to a caller.
   const isLeftToCaller = finding.mayBeRecoveredByCaller && !servesConsumer(finding);
   const orByCaller = isLeftToCaller ? ' A caller may do that instead.' : '';
-  return advice` ${recoveryAfterAbort(finding)}${orByCaller}`;
+  // This help allows a second abort after a timeout, which is a failed abort too.
+  const recovery =
+    messageIdOf(finding) === 'again'
+      ? recoveryAfterAbort(finding, 'If the abort still fails')
+      : recoveryAfterAbort(finding);
+  return advice` ${recovery}${orByCaller}`;
 }
 
 export const noAbortableHandlingAroundAbort = createRule({

@@ -6,6 +6,7 @@
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
 import { awaitFixes } from '../fixes/rules/no-floating-transaction-call.js';
+import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
 import { isFunction } from '../support/syntax/node-kinds.js';
 import { calledMethod } from '../support/syntax/static-name.js';
 import { isAwaited } from '../support/syntax/usage.js';
@@ -25,6 +26,10 @@ const ITERATION = /^(?:forEach|map|flatMap|filter|some|every|from)$/;
 
 /** Where to put the `await`. `await items.map(async …)` would not wait for the calls in the callback. */
 function howToWait({ node, offender, remote }: Finding): string {
+  // `using` drops the promise of its disposer, however that function awaits the call.
+  if (node.type === T.VariableDeclaration && node.kind === 'using') {
+    return 'Use `Symbol.asyncDispose` and `await using`';
+  }
   // The report is at the client's call itself, or at a call into another file.
   if (node === offender || remote) return 'Await it';
   if (ITERATION.test(calledMethod(node)?.name ?? '')) {

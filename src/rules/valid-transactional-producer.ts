@@ -52,7 +52,7 @@ export const validTransactionalProducer = createRule({
     fencedOnRestart: {
       problem:
         'Once this transactional id has been used, the broker refuses every new {{client}} producer with PRODUCER_FENCED, as after a restart.',
-      help: 'Set `{{settings}}`.',
+      help: 'Set `{{settings}}` in the producer options.',
     },
     longTimeout: {
       problem:

@@ -258,7 +258,7 @@ describe('a consumer whose handler also catches bad records', () => {
         ${body}
       } });`);
   const MOVE =
-    'Catch parse and validation errors in their own `try`. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.';
+    'Catch parse and validation errors in their own `try`, and set those records aside. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.';
   const EXIT =
     'can be lost. Do not commit. After any error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.';
 
@@ -283,7 +283,7 @@ describe('a consumer whose handler also catches bad records', () => {
 
     expect(messagesFrom('require-application-recoverable-path', consuming(code))).toEqual([
       expect.stringContaining(
-        'Catch parse and validation errors in their own `try`. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
+        'Catch parse and validation errors in their own `try`, and set those records aside. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
       ),
     ]);
   });

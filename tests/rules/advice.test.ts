@@ -113,7 +113,7 @@ describe('a producer of unknown origin', () => {
     expect(said(exported(`try { ${WORK} } catch (error) { ${handler} }`))).toEqual([
       [
         'noDefault',
-        'This handler has no default branch, so it ignores unknown errors from `commitTransaction()` (line 1), which leave the producer unusable. Rethrow every error. Abort only after TransactionAbortableException. After any other error, or a failed abort, exit the process, or replace the producer in the code that creates it.',
+        "This handler has no default branch, so it ignores unknown errors from `commitTransaction()` (line 1), which leave the producer unusable. Rethrow every error. Abort only after TransactionAbortableException, a send's timeout or an error of your own. After any other error, or a failed abort, exit the process, or replace the producer in the code that creates it.",
       ],
     ]);
   });

@@ -74,7 +74,7 @@ it('does not take `new ProducerRecord()` for the creation of a shared producer',
   expect(swallowedMessageFor(code)).toContain(ASK_OWNER);
 });
 
-describe("a route with the Java client's API, whose overlapping requests no rule reports", () => {
+describe("a route with the Java client's API", () => {
   const route = (call: string): string => `import express from 'express';
     import { Mutex } from 'async-mutex';
     import { KafkaProducer } from 'acme-kafka';
@@ -90,11 +90,11 @@ describe("a route with the Java client's API, whose overlapping requests no rule
     express().post('/orders', async (request, response) => { await ${call}; response.sendStatus(202); });`;
   const messageWith = (call: string): string | undefined => messageFor('no-abort-after-commit', route(call));
 
-  it('is told to queue its calls, or it would close the producer under another request', () => {
-    expect(messageWith('publish(request.body)')).toContain(`next transaction starts. ${QUEUE}`);
+  it('leaves the advice to queue to no-concurrent-transactions', () => {
+    expect(messageWith('publish(request.body)')).toMatch(/transaction starts\.$/);
   });
 
-  it('is not told so if it has a lock', () => {
+  it('is not told to queue its calls if it has a lock', () => {
     expect(messageWith('mutex.runExclusive(() => publish(request.body))')).toMatch(/transaction starts\.$/);
   });
 });
@@ -110,19 +110,35 @@ describe("a publisher with the Java client's API", () => {
       } catch (error) { await producer.abortTransaction(); throw error; }
     }`;
 
-  it('is told to queue its calls if another file calls it, which may be a route or a timer', async () => {
+  it('is not told of a queue or a timer merely because another file calls it', async () => {
     const caller = "import { publish } from './publish.js'; export const place = (order) => publish(order);";
     const { reports } = await checked(project({ 'publish.js': PUBLISHER, 'orders.js': caller }));
 
-    expect(reports.find(({ file }) => file === 'publish.js')?.help).toContain(QUEUE);
+    expect(reports.find(({ file }) => file === 'publish.js')?.help).toMatch(/transaction starts\.$/);
   });
 
-  it('is told to skip ticks if a timer calls it, because a queue would send its rows twice', () => {
+  it('leaves the advice to skip ticks to no-concurrent-transactions', () => {
     const timer = `${PUBLISHER.replace('export ', '')} import { db } from 'acme-db';
       setInterval(async () => { await publish(await db.unsent()); }, 1000);`;
 
-    expect(messageFor('no-abort-after-commit', timer)).toMatch(/starts\. Skip timer ticks during a run\.$/);
+    expect(messageFor('no-abort-after-commit', timer)).toMatch(/transaction starts\.$/);
   });
+});
+
+it('tells the publisher of an unidentified client to queue its calls, because no rule reports their overlap', async () => {
+  const publisher = `import { createProducer } from 'acme-kafka';
+    let producer = createProducer();
+    export async function publish(record) {
+      const transaction = await producer.transaction();
+      try {
+        await transaction.send({ topic: 'orders', messages: [record] });
+        await transaction.commit();
+      } catch (error) { await transaction.abort(); throw error; }
+    }`;
+  const caller = "import { publish } from './publish.js'; export const place = (order) => publish(order);";
+  const { reports } = await checked(project({ 'publish.js': publisher, 'orders.js': caller }));
+
+  expect(reports.find(({ rule }) => rule === 'no-abort-after-commit')?.help).toContain(QUEUE);
 });
 
 it('tells a timer to end its run, or a later row would move its cursor past the failed one', () => {
@@ -150,7 +166,9 @@ it("tells a timer with the Java client's API when to abort, or its transaction w
 
   const message = swallowedMessageFor(relay);
 
-  expect(message).toContain('as sent. Abort only after TransactionAbortableException.');
+  expect(message).toContain(
+    "as sent. Abort only after TransactionAbortableException, a send's timeout or an error of your own.",
+  );
   expect(message?.length).toBeLessThanOrEqual(MAX_MESSAGE_LENGTH);
 });
 

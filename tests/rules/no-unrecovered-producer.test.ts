@@ -61,7 +61,7 @@ describe('a rethrow', () => {
     const project = new TestProject({ 'bus.js': consumer }, { ...plugin.configs.strict, rules });
 
     expect(project.messages('bus.js').map(({ message }) => message)).toEqual([
-      'A failed commit can leave `producer` unusable, and no recovery was found. Catch parse and validation errors in their own `try`. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
+      'A failed commit can leave `producer` unusable, and no recovery was found. Catch parse and validation errors in their own `try`, and set those records aside. After any other error, even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.',
     ]);
   });
 

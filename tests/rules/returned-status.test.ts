@@ -10,7 +10,7 @@ const LISTING = 'if (e instanceof ProducerFencedException) throw e; return false
 
 it('says that the status leaves the producer broken', () => {
   expect(messagesOf(javaTransaction(LISTING), 'program.js').map(({ message }) => message)).toEqual([
-    'This handler treats only listed errors as fatal, so it keeps the broken producer after an unknown error from `commitTransaction()` (line 5). Rethrow every error. Abort only after TransactionAbortableException. After any other error, or a failed abort, exit the process, or replace the producer in the code that creates it.',
+    "This handler treats only listed errors as fatal, so it keeps the broken producer after an unknown error from `commitTransaction()` (line 5). Rethrow every error. Abort only after TransactionAbortableException, a send's timeout or an error of your own. After any other error, or a failed abort, exit the process, or replace the producer in the code that creates it.",
   ]);
 });
 

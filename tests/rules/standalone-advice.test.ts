@@ -8,7 +8,7 @@ import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const ALWAYS = 'After any error, even from the begin or the abort,';
 const JAVA_POLICY =
-  'Abort only after TransactionAbortableException. After any other error, or a failed abort,';
+  "Abort only after TransactionAbortableException, a send's timeout or an error of your own. After any other error, or a failed abort,";
 const ASK_OWNER = 'exit the process, or replace the producer in the code that creates it.';
 const RESTART = 'call `process.exit(1)`, and have a supervisor restart the process.';
 const replace = (close: 'close' | 'disconnect'): string =>
@@ -123,7 +123,7 @@ describe('with the Java API', () => {
       }`);
 
     expect(messagesFrom('no-transactional-send-retry', code)).toEqual([
-      `This resends the records of \`send()\` (line 4) in the same transaction after a producer-retriable error such as TimeoutException, which can duplicate them. If a send times out, abort and repeat the whole transaction a few times. After any other error, do not resend, but ${replace('close')}`,
+      `This resends the records of \`send()\` in the same transaction after TimeoutException, which can duplicate them. After TransactionAbortableException or a send's timeout, abort and repeat the whole transaction a few times. After any other error, do not resend, but ${replace('close')}`,
     ]);
   });
 
@@ -138,6 +138,39 @@ describe('with the Java API', () => {
 
     expect(messagesFrom('no-abortable-handling-around-abort', code)).toEqual([
       `This checks the error from \`abortTransaction()\` (line 3) for \`TransactionAbortableException\`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After a failed abort, and after any error that is not abortable, ${replace('close')}`,
+    ]);
+  });
+
+  it('an abort that may be repeated needs a new producer only if it still fails', () => {
+    const code = java(`
+      export async function cancel() {
+        try { await producer.abortTransaction(); } catch { await producer.abortTransaction(); }
+      }`);
+
+    expect(messagesFrom('no-abortable-handling-around-abort', code)).toEqual([
+      `This repeats \`abortTransaction()\` (line 3) even after an application-recoverable error. Abort again only if \`error.name === 'TimeoutException'\`. If the abort still fails, and after any error that is not abortable, ${replace('close')}`,
+    ]);
+  });
+
+  it('a transaction that an error has left open may also end with its producer', () => {
+    const code = java(`
+      export async function publish(orders) {
+        for (const order of orders) {
+          producer.beginTransaction();
+          try { await producer.send(toRecord(order)); } catch (error) {
+            if (error instanceof SyntaxError) continue;
+            process.exit(1);
+          }
+          await producer.commitTransaction();
+        }
+      }
+      function toRecord(order) {
+        if (!order.id) throw new SyntaxError('No id');
+        return order;
+      }`);
+
+    expect(messagesFrom('require-transaction-end', code)).toEqual([
+      'After an error, this transaction is still open when the next one begins on line 4. It may have only some of its records, so abort it or replace the producer.',
     ]);
   });
 });
@@ -281,4 +314,23 @@ it('leaves out the category of the error, and no step, if a message is still too
   expect(reports.find(({ rule }) => rule === 'no-abort-after-commit')?.message).toBe(
     `The commit at ${helper}:1 may have succeeded despite ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. ${ALWAYS} ${replace('disconnect')}`,
   );
+});
+
+it('tells a disposer, whose abort is awaited already, to become asynchronous', () => {
+  const program = (using: string, dispose: string): string => `import type { Producer } from 'kafkajs';
+    export async function publish(producer: Producer, record) {
+      const transaction = await producer.transaction();
+      ${using} guard = { async [Symbol.${dispose}]() { if (transaction.isActive()) await transaction.abort(); } };
+      await transaction.send(record);
+      await transaction.commit();
+    }`;
+  const floating = (code: string): string[] =>
+    lint(code, 'program.ts').flatMap(({ rule, message }) =>
+      rule === 'no-floating-transaction-call' ? message : [],
+    );
+
+  expect(floating(program('using', 'dispose'))).toEqual([
+    'This drops the promise from `abort()` (line 4), so the code continues even if it fails. Use `Symbol.asyncDispose` and `await using`.',
+  ]);
+  expect(floating(program('await using', 'asyncDispose'))).toEqual([]);
 });

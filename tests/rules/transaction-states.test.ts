@@ -28,7 +28,7 @@ const TIMEOUT = 'TimeoutException';
 const ABORT =
   'Abort, and rethrow the error. After a failed abort, and after any error that is not abortable, exit the process, or replace the producer in the code that creates it.';
 const START_AGAIN =
-  'After TransactionAbortableException, abort and repeat the whole transaction a few times. After any other error, do not resend, but exit the process, or replace the producer in the code that creates it.';
+  "After TransactionAbortableException or a send's timeout, abort and repeat the whole transaction a few times. After any other error, do not resend, but exit the process, or replace the producer in the code that creates it.";
 
 describe('a transaction that must be aborted', () => {
   it.each([

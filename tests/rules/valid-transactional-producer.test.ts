@@ -110,7 +110,7 @@ export const begin = () => own.beginTransaction();`;
           {
             messageId: 'fencedOnRestart' as const,
             message:
-              'Once this transactional id has been used, the broker refuses every new @platformatic/kafka producer with PRODUCER_FENCED, as after a restart. Set `producerId: -1n, producerEpoch: -1`.',
+              'Once this transactional id has been used, the broker refuses every new @platformatic/kafka producer with PRODUCER_FENCED, as after a restart. Set `producerId: -1n, producerEpoch: -1` in the producer options.',
             line: 2,
             column: 26,
             endLine: 2,

@@ -65,5 +65,9 @@ export function fullMessageOf<MessageIds extends string>(
   // "a producer-retriable error such as ERR__TIMED_OUT from `send()` (bus.ts:8)" becomes
   // "ERR__TIMED_OUT from `send()`".
   const error = exampleOf(finding, source.choose(finding).about)?.error?.name ?? 'an error';
-  return worded(source, withoutFolders, { error, call: wordsOf(finding).method });
+  const withoutLine = worded(source, withoutFolders, { error, call: wordsOf(finding).method });
+  if (fits(withoutLine)) return withoutLine;
+
+  // "`commitTransaction()`" becomes "the commit".
+  return worded(source, withoutFolders, { error, call: `the ${finding.operation}` });
 }

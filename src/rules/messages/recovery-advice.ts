@@ -48,7 +48,9 @@ export function keepsProducerAfterAbort(situation: Situation): boolean {
 }
 
 /** An overlapping call fails to begin, and its handler would then close the producer under the first call. */
-function noOverlapAdvice({ timerOverlap, hasUnreportedOverlap }: Situation): Advice | undefined {
+function noOverlapAdvice({ client, timerOverlap, hasUnreportedOverlap }: Situation): Advice | undefined {
+  // With the Java client's API, that is left to `no-concurrent-transactions`.
+  if (profileOf(client).isJavaPort) return undefined;
   // With only a queue, each tick of a timer would read the same unsent rows and queue them again.
   if (timerOverlap) {
     const needsQueueToo = hasUnreportedOverlap && timerOverlap !== 'ticks';
@@ -84,11 +86,11 @@ export function recoveryAction(situation: Situation): Advice {
 function errorsToRecoverFrom(situation: Situation): string {
   // An exit after a bad record would recur at each restart.
   if (servesConsumer(situation) && situation.catchesBadRecords) {
-    return 'Catch parse and validation errors in their own `try`. After any other error, even from the begin or the abort,';
+    return 'Catch parse and validation errors in their own `try`, and set those records aside. After any other error, even from the begin or the abort,';
   }
 
   const errors = keepsProducerAfterAbort(situation)
-    ? 'Abort only after TransactionAbortableException. After any other error, or a failed abort,'
+    ? "Abort only after TransactionAbortableException, a send's timeout or an error of your own. After any other error, or a failed abort,"
     : 'After any error, even from the begin or the abort,';
   // If the advice is to exit after any error, one malformed request would end the server.
   const mayExit = remediesOf(recoveryAction(situation)).includes('exit');
@@ -100,9 +102,9 @@ export const recoveryAdvice = (situation: Situation): Advice =>
   advice`${errorsToRecoverFrom(situation)} ${recoveryAction(situation)}.`;
 
 /** The remedy that follows a sentence which has said when to abort. */
-export const recoveryAfterAbort = (situation: Situation): Advice =>
+export const recoveryAfterAbort = (situation: Situation, ifAbortFails = 'After a failed abort'): Advice =>
   keepsProducerAfterAbort(situation)
-    ? advice`After a failed abort, and after any error that is not abortable, ${recoveryAction(situation)}.`
+    ? advice`${ifAbortFails}, and after any error that is not abortable, ${recoveryAction(situation)}.`
     : recoveryAdvice(situation);
 
 /** Whether a rethrow is all that is missing. A consumer must exit instead. */
