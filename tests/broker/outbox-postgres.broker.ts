@@ -178,14 +178,14 @@ describe.concurrent.each(clients)('the outbox relay with PostgreSQL and $name', 
         database.query('INSERT INTO outbox (topic, payload, headers) VALUES ($1, $2, $3)', values);
 
       await insert(topic, '{"total": 9007199254740993}', { version: 1 });
-      await untilLogged('Row 1: headers');
-      await database.query('UPDATE outbox SET headers = $1', [{ version: '1' }]);
+      await untilLogged('Row 1 is set aside Error: The headers must be');
+      await database.query('UPDATE outbox SET headers = $1, set_aside = false', [{ version: '1' }]);
       await untilAllSent();
 
       // The loss of the pool's idle connection must not end the relay.
       await database.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query ~ '^DELETE'");
       await insert(topic, JSON.stringify('x'.repeat(5000)), null);
-      await untilLogged('Row 2 is too large');
+      await untilLogged('Row 2 is set aside');
 
       // The broker would create this topic if the producer asked it to.
       await insert(scenario.name('misspelt'), null, null);

@@ -96,24 +96,54 @@ it('starts no run during a slow one, and finishes that one after SIGTERM', async
   expect(close).toHaveBeenCalledOnce();
 });
 
+it.each([{ value: undefined }, { value: [{}] }, { value: {} }, { key: 7 }, { topic: null }])(
+  'names a row with %o, and holds up its batch',
+  async (fields) => {
+    const { table, published, log } = start(['a', 'b']);
+    Object.assign(table.rows[1] ?? {}, fields);
+    await vi.advanceTimersByTimeAsync(100);
+
+    expect(published).toEqual([]);
+    expect(String(log.mock.lastCall)).toMatch(/^Error: Row 1\b/);
+  },
+);
+
 it.each([
-  { value: undefined },
-  { value: [{}] },
-  { value: {} },
-  { key: 7 },
-  { topic: null },
-  { headers: '{"type":"created"}' },
-  { headers: ['created'] },
-  { headers: new Map([['type', 'created']]) },
-  { headers: { version: 1 } },
-  { headers: { version: null } },
-])('names a row with %o, and holds up its batch', async (fields) => {
-  const { table, published, log } = start(['a', 'b']);
-  Object.assign(table.rows[1] ?? {}, fields);
+  ['{"type":"created"}'],
+  [['created']],
+  [new Map([['type', 'created']])],
+  [{ version: 1 }],
+  [{ version: null }],
+])('sets aside a row with the headers %o, and sends the others', async (headers) => {
+  const { table, published } = start(['a', 'b', 'c']);
+  Object.assign(table.rows[1] ?? {}, { headers });
+  await vi.advanceTimersByTimeAsync(1000);
+
+  expect([published, table.idsSetAside, table.rows]).toEqual([['a', 'c'], [1], []]);
+});
+
+it('says so if setAside() leaves a row with malformed headers pending', async () => {
+  const { table, log } = start(['a']);
+  Object.assign(table.rows[0] ?? {}, { headers: { version: 1 } });
+  vi.spyOn(table, 'setAside').mockResolvedValue();
+  await vi.advanceTimersByTimeAsync(1000);
+
+  expect(String(log.mock.lastCall)).toContain('Row 0 is still pending');
+});
+
+class InvalidRecordException extends Error {}
+
+it.each([
+  ['its code', { code: 87 }],
+  ['a nested code', { code: 'PLT_KFK_MULTIPLE', errors: [{ code: 'PLT_KFK_PROTOCOL', apiCode: 87 }] }],
+  ['its name', { name: 'InvalidRecordException' }],
+  ['the class of its cause', { cause: new InvalidRecordException() }],
+])('sets aside an invalid row, whose error is known by %s', async (_, fields) => {
+  const { table, publish } = start(['a']);
+  publish.mockRejectedValue(Object.assign(new Error('invalid'), fields));
   await vi.advanceTimersByTimeAsync(100);
 
-  expect(published).toEqual([]);
-  expect(String(log.mock.lastCall)).toMatch(/^Error: Row 1\b/);
+  expect(table.idsSetAside).toEqual([0]);
 });
 
 it.each([
