@@ -38,9 +38,19 @@ function relayWith(publisher: string): string {
   return replaced(blockUnder('outbox.md', 'The relay'), /^import .* from '\.\/publisher\.js';\n/m, inlined);
 }
 
-/** A client with a package has each of its recipes in full on its page. */
+const IMPORTS = /^(?:import .*\n)+\n/;
+
+/** A page shows only the imports and the `transact` of the publisher that retries. */
+function withRetry(publisher: string, retry: string): string {
+  const transact = replaced(retry, IMPORTS, '');
+  const imports = retry.slice(0, -transact.length);
+  return replaced(replaced(publisher, IMPORTS, imports), /^async function transact\([^]*?^\}\n/m, transact);
+}
+
 function packageRecipe(page: string, name: RecipeName): string {
-  if (name === 'outbox') return relayWith(blockUnder(page, RECIPE_HEADINGS.publisher));
+  const publisher = blockUnder(page, RECIPE_HEADINGS.publisher);
+  if (name === 'outbox') return relayWith(publisher);
+  if (name === 'retry') return withRetry(publisher, blockUnder(page, RECIPE_HEADINGS.retry));
   return blockUnder(page, RECIPE_HEADINGS[name]);
 }
 
@@ -57,7 +67,10 @@ function javaRecipe(page: string, name: RecipeName): string {
     const deliver = blockUnder(page, RECIPE_HEADINGS.retry).replaceAll(/^(?=.)/gm, '  ');
     return replaced(publisher, /^ {2}async function deliver\([^]*?^ {2}\}\n/m, deliver);
   }
-  return blockUnder(page, RECIPE_HEADINGS[name]);
+  if (name === 'consumer') {
+    return replaced(publisher, /^\/\/ Commits or aborts\.[^]*/m, blockUnder(page, RECIPE_HEADINGS.consumer));
+  }
+  return publisher;
 }
 
 /** A recipe as one module. */

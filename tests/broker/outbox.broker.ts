@@ -94,8 +94,7 @@ describe.concurrent.each(CLIENTS)('the outbox recipe with $name', (client) => {
       Scenario.run({ partitions: 3 }, async (scenario) => {
         // A row's value is its key, except for the rows without one.
         const values = [...VALUES, ...VALUES, ...VALUES];
-        const table = new OutboxTable(scenario.outputTopic, [...values, 'none', 'none']);
-        table.rows = table.rows.map((row) => ({ ...row, key: values[row.id] }));
+        const table = new OutboxTable(scenario.outputTopic, [...values, 'none', 'none']).withKeys(values);
         const expected = table.rows.map(({ id, value }) => `${id} ${value}`);
         const byKey = (records: string[]) =>
           VALUES.map((key) => records.filter((record) => record.endsWith(` ${key}`)));
@@ -128,4 +127,12 @@ describe.concurrent.each(CLIENTS)('the outbox recipe with $name', (client) => {
         expect(table.idsSetAside).toEqual(aside);
       }),
   );
+
+  it('sets aside a row without a key on a compacted topic', () =>
+    Scenario.run({ isCompacted: true }, async (scenario) => {
+      const table = new OutboxTable(scenario.outputTopic, ['a', 'b', 'c']).withKeys(['a', null, 'c']);
+
+      expect(await relayAll(scenario, client, table)).toEqual(['0 a', '2 c']);
+      expect(table.idsSetAside).toEqual([1]);
+    }));
 });

@@ -4,6 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { CLIENTS } from './clients/index.js';
 import { CORRECT_PROGRAMS, recipeFor } from './correct-programs.js';
+import { FAULTS, inject } from './harness/faults.js';
 import { loadProgram } from './harness/program.js';
 import { Scenario } from './harness/scenario.js';
 import { supervise } from './harness/workloads.js';
@@ -61,6 +62,16 @@ describe.concurrent.each(
         { partition: 1, key: bytes('k'), value: null },
         { partition: 2, key: null, value: BINARY },
       ]);
+    }));
+
+  it('commits a record without a key once, and without one, if the client sends it again', () =>
+    Scenario.run({ partitions: 3 }, async (scenario) => {
+      const publish = await start(scenario);
+      const injection = await inject(scenario, FAULTS.produceLostOnce);
+      await publish([{ value: 'a' }]);
+
+      expect(injection.hasStruck()).toBe(true);
+      expect(await outputOf(scenario)).toMatchObject([{ key: null, value: bytes('a') }]);
     }));
 
   it('does not silently skip a record whose partition does not exist', () =>

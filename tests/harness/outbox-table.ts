@@ -1,6 +1,7 @@
 export interface Row {
   readonly id: number;
   readonly topic: string;
+  readonly key?: string | null;
   readonly value: string | undefined;
 }
 
@@ -19,6 +20,11 @@ export class OutboxTable {
     private readonly maxBatchSize = Infinity,
   ) {
     this.rows = values.map((value, id) => ({ id, topic, value }));
+  }
+
+  withKeys(keys: readonly (string | null)[]): this {
+    this.rows = this.rows.map((row) => ({ ...row, key: keys[row.id] ?? null }));
+    return this;
   }
 
   pending(limit: number): Promise<Row[]> {

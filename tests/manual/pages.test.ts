@@ -17,9 +17,11 @@ import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import testManifest from '../package.json' with { type: 'json' };
 import manifest from '../../package.json' with { type: 'json' };
+import { recipeSource } from '../../scripts/build/recipe-source.js';
 import { editorPage } from '../../scripts/docs/editor-picture.js';
 import { withCategories } from '../../scripts/docs/taxonomy-document.js';
 import type { CheckResult } from '../../src/cli/check/result.js';
+import { CLIENT_RECIPE_NAMES, RECIPE_CLIENTS, RECIPE_PAGES } from '../../src/cli/recipes.js';
 import plugin from '../../src/index.js';
 import { CLIENT_MODULES } from '../../src/settings.js';
 import { linksLeaving } from './document-links.js';
@@ -196,6 +198,17 @@ describe.each(documents)('%s', (file) => {
   });
 });
 
+/** The code of a page. A client's page shows only a part of some recipes, so those are put together. */
+function programsIn(file: string): Block[] {
+  const client = RECIPE_CLIENTS.find((id) => file === `docs/recipes/${RECIPE_PAGES[id]}`);
+  return read(file)
+    .blocks.filter(({ language }) => /^[jt]s$/.test(language))
+    .map((block, index) => {
+      const name = CLIENT_RECIPE_NAMES[index];
+      return client && name ? { ...block, code: recipeSource(client, name) } : block;
+    });
+}
+
 describe('the code outside the rule pages', () => {
   const texts = documents.filter(
     (file) => !/^docs\/(?:rules|configuration|reference\/main-rules)|^README/.test(file),
@@ -205,7 +218,7 @@ describe('the code outside the rule pages', () => {
     const preset = /^docs\/(?:getting-started|recovery|runner|recipes)/.test(file)
       ? plugin.configs.strict
       : plugin.configs.recommended;
-    for (const block of read(file).blocks.filter(({ language }) => /^[jt]s$/.test(language))) {
+    for (const block of programsIn(file)) {
       expect(reportsOn(block, preset), `line ${block.line}`).toEqual(announcedIn(block));
     }
   });

@@ -20,6 +20,8 @@ export interface ScenarioOptions {
   readonly output?: 'orders' | 'payments';
   /** The number of partitions of that topic; 1 by default. */
   readonly partitions?: number;
+  /** That topic is compacted, so it refuses a record without a key. */
+  readonly isCompacted?: boolean;
   /** The number of partitions of the other topic; 1 by default. */
   readonly inputPartitions?: number;
   readonly transactionTimeoutMs?: number;
@@ -118,7 +120,10 @@ export class Scenario {
         {
           topic: scenario.outputTopic,
           numPartitions: options.partitions ?? 1,
-          configEntries: [{ name: 'max.message.bytes', value: String(MAX_RECORD_BYTES) }],
+          configEntries: [
+            { name: 'max.message.bytes', value: String(MAX_RECORD_BYTES) },
+            { name: 'cleanup.policy', value: options.isCompacted ? 'compact' : 'delete' },
+          ],
         },
       ]);
       return await body(scenario);
