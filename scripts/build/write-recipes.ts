@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { RECIPE_CLIENTS, recipesOf } from '../../src/cli/recipes.js';
+import { RECIPE_CLIENTS, RECIPE_NAMES } from '../../src/cli/recipes.js';
 import { moduleFormsOf } from './module-forms.js';
 import { recipeSource } from './recipe-source.js';
 
@@ -10,7 +10,7 @@ const OUTPUT = path.join(import.meta.dirname, '../../dist/recipes');
 
 mkdirSync(OUTPUT, { recursive: true });
 for (const client of RECIPE_CLIENTS) {
-  for (const name of recipesOf(client)) {
+  for (const name of RECIPE_NAMES) {
     for (const [form, text] of Object.entries(await moduleFormsOf(recipeSource(client, name)))) {
       writeFileSync(path.join(OUTPUT, `${client}.${name}.${form}.txt`), text);
     }

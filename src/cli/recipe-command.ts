@@ -12,7 +12,6 @@ import {
   type ModuleChoice,
 } from './printed-module.js';
 import {
-  adviceInPlaceOf,
   CLIENT_RECIPE_NAMES,
   RECIPE_CLIENTS,
   RECIPE_HEADINGS,
@@ -36,7 +35,7 @@ Prints a short program that handles every error of a transaction, to copy into y
 Without a name, prints the client's page in Markdown, with its pitfalls and recipes.
 
 For a wrapper with the Java client's API, pass --client kip-1050. Its recipes keep the producer
-after an abortable error, as KIP-1050 allows. It has no consumer recipe.
+after an abortable error, as KIP-1050 allows.
 
 ${moduleOptionsHelp(RECIPE_CLIENTS)}`;
 
@@ -78,8 +77,6 @@ export function recipeCommand(args: readonly string[], io: Io): number {
     );
   }
   const choice = chooseModule(values, RECIPE_CLIENTS, io.cwd);
-  const advice = name && adviceInPlaceOf(choice.client, name);
-  if (advice) throw new UsageError(advice);
 
   io.stdout.write(name ? recipeText(name, choice) : pageText(choice));
   writeCaveats(choice, io);

@@ -29,21 +29,3 @@ export const RECIPE_PAGES = {
 export type RecipeClient = keyof typeof RECIPE_PAGES;
 
 export const RECIPE_CLIENTS = Object.keys(RECIPE_PAGES) as RecipeClient[];
-
-/** The recipes that a client lacks, each with what to do instead. */
-const MISSING_RECIPES: Partial<Record<RecipeClient, Partial<Record<RecipeName, string>>>> = {
-  'kip-1050': {
-    consumer:
-      "There is no consumer recipe for the Java client's API, because wrappers differ in how they consume. " +
-      'Turn off auto-commit, and await `initTransactions()` before you read. ' +
-      "Add the input's next offset to each transaction with `sendOffsetsToTransaction()`. " +
-      'After any error, call `process.exit(1)`, and have a supervisor restart the process.',
-  },
-};
-
-/** What to tell someone who asks for a recipe that the client lacks. Undefined if it has the recipe. */
-export const adviceInPlaceOf = (client: RecipeClient, name: RecipeName): string | undefined =>
-  MISSING_RECIPES[client]?.[name];
-
-export const recipesOf = (client: RecipeClient): RecipeName[] =>
-  RECIPE_NAMES.filter((name) => adviceInPlaceOf(client, name) === undefined);

@@ -1,10 +1,12 @@
-/* The publisher and the retry for the Java client's API, on Apache's own producer. */
+/* The recipes for the Java client's API, on Apache's own clients. */
+import { createRequire } from 'node:module';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { javaRecipeCode, loadJavaRecipe } from '../harness/java-recipes.js';
+import { OutboxTable } from '../harness/outbox-table.js';
 import { JavaBridge, type JavaOptions } from './clients/java.js';
 import { FAULTS, inject, type Fault } from './harness/faults.js';
 import { Scenario } from './harness/scenario.js';
-import { eventually } from './harness/wait.js';
+import { eventually, waitUntil } from './harness/wait.js';
 
 interface Outcome {
   /** The calls for the record that the fault strikes. A failed one ends with `!`. */
@@ -79,15 +81,15 @@ describe.concurrent.each(['publisher', 'retry'] as const)("the %s recipe on Apac
       const module = loadJavaRecipe(await javaRecipeCode(recipe));
       const publisher = module.createPublisher(() => bridge.createProducer(application, testCase));
       // On a busy machine, a producer's first transaction can exceed the short timeouts.
-      await eventually('the producer works', () => publisher.publish([WARM_UP]));
+      await eventually('the producer works', () => publisher.publish([{ value: WARM_UP }]));
       scenario.calls.length = 0;
 
       const injection = fault && (await inject(scenario, fault));
       const struck = 'struck'.padEnd(fault?.recordBytes ?? 0, '.');
-      const [{ status }] = await Promise.allSettled([publisher.publish([struck])]);
+      const [{ status }] = await Promise.allSettled([publisher.publish([{ value: struck }])]);
       const calls = scenario.calls.map(({ operation, failed }) => (failed ? `${operation}!` : operation));
       await injection?.end();
-      await publisher.publish(['next']);
+      await publisher.publish([{ value: 'next' }]);
       await publisher.close();
 
       const delivered = (await scenario.delivered()).filter((value) => value !== WARM_UP);
@@ -96,3 +98,117 @@ describe.concurrent.each(['publisher', 'retry'] as const)("the %s recipe on Apac
     }),
   );
 });
+
+const ABORTABLE_COMMIT: Fault = {
+  name: 'One EndTxn refused with TRANSACTION_ABORTABLE',
+  arm(scenario, strike) {
+    scenario.intercept = (api) => {
+      if (api !== 'EndTxn') return undefined;
+      scenario.intercept = () => undefined;
+      strike();
+      return { kind: 'inject-error', code: 120 };
+    };
+  },
+};
+
+interface ConsumerCase extends JavaOptions {
+  readonly name: string;
+  readonly fault?: Fault;
+  /** Each failed call with its error, and the call that follows it. */
+  readonly failures: readonly string[];
+  readonly restarts: number;
+}
+
+const CONSUMER_CASES: readonly ConsumerCase[] = [
+  { name: 'no fault', failures: [], restarts: 0 },
+  {
+    name: 'an abortable error',
+    fault: ABORTABLE_COMMIT,
+    failures: ['commit TransactionAbortableException abort'],
+    restarts: 0,
+  },
+  {
+    name: 'fencing',
+    fault: FAULTS.fencedBeforeCommit,
+    failures: ['commit ProducerFencedException close'],
+    restarts: 1,
+  },
+  {
+    name: 'a lost commit response',
+    fault: FAULTS.endTxnLost,
+    settings: ['max.block.ms=5000'],
+    failures: ['commit TimeoutException commit'],
+    restarts: 0,
+  },
+];
+
+describe.concurrent("the consumer recipe on Apache's clients", () => {
+  it.for(CONSUMER_CASES)('commits each output once with $name', (testCase) =>
+    Scenario.run({ output: 'payments', inputPartitions: 2 }, async (scenario) => {
+      const { cluster } = scenario;
+      const [input, group] = [scenario.name('orders'), scenario.name('payments')];
+      await cluster.write(input, ['a', 'b', 'c'], 0);
+      await cluster.write(input, ['d', 'e'], 1);
+      if (testCase.fault) await inject(scenario, testCase.fault);
+      const recipe = loadJavaRecipe(await javaRecipeCode('consumer'));
+      const stop = new AbortController();
+      let restarts = 0;
+
+      async function supervise(): Promise<void> {
+        const application = await scenario.startApplication();
+        const producer = await bridge.createProducer(application, testCase);
+        const consumer = await bridge.createConsumer(application);
+        try {
+          await recipe.run(producer, consumer, ({ value }) => [{ value }], stop.signal);
+        } catch {
+          application.exit();
+          // On a busy machine, the init can exceed the short timeout.
+          if (scenario.calls.some(({ operation }) => operation === 'begin')) restarts++;
+          await supervise();
+        }
+      }
+
+      const ended = supervise();
+      try {
+        await waitUntil(
+          'all input is committed',
+          async () => (await cluster.committedOffset(group, input)) === 5,
+        );
+      } finally {
+        stop.abort();
+      }
+      await ended;
+
+      const calls = scenario.calls.filter(({ operation }) => operation !== 'init');
+      const failures = calls.flatMap(({ operation, failed, error }, index) =>
+        failed ? `${operation} ${(error as Error).name} ${calls[index + 1]?.operation}` : [],
+      );
+      expect({ failures, restarts }).toEqual({ failures: testCase.failures, restarts: testCase.restarts });
+      expect((await scenario.delivered()).toSorted()).toEqual(['a', 'b', 'c', 'd', 'e']);
+    }),
+  );
+});
+
+it.concurrent(
+  "the outbox recipe on Apache's producer sets aside a row without a key on a compacted topic",
+  () =>
+    Scenario.run({ isCompacted: true }, async (scenario) => {
+      const table = new OutboxTable(scenario.outputTopic, ['a', 'b', 'c']).withKeys(['a', null, 'c']);
+      const application = await scenario.startApplication();
+      const globals = {
+        process: application.signals,
+        console: { error: () => undefined },
+        require: createRequire(import.meta.url),
+      };
+      const recipe = loadJavaRecipe(await javaRecipeCode('outbox'), globals);
+      const ended = recipe.relay(table, () => bridge.createProducer(application, {}));
+      try {
+        await waitUntil('no row is pending', () => table.rows.length === 0);
+      } finally {
+        application.signals.emit('SIGTERM');
+      }
+      await ended;
+
+      expect([await scenario.delivered(), table.idsSetAside]).toEqual([['a', 'c'], [1]]);
+    }),
+);

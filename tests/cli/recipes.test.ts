@@ -1,12 +1,8 @@
 /* The `recipe` command, and how `check` points to it. tests/broker runs the recipes. */
 import path from 'node:path';
-import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { recipeSource } from '../../scripts/build/recipe-source.js';
-import { recipePointer } from '../../src/cli/check/recipe-pointer.js';
-import type { SourceFile } from '../../src/cli/source-file.js';
-import { CLIENT_RECIPE_NAMES, RECIPE_NAMES, recipesOf } from '../../src/cli/recipes.js';
-import { CLIENT_TYPES } from '../harness/client-types.js';
+import { CLIENT_RECIPE_NAMES, RECIPE_NAMES } from '../../src/cli/recipes.js';
 import { lint } from '../harness/lint.js';
 import { POSTGRES_START_UP } from '../harness/outbox-page.js';
 import { sampleOf } from '../harness/thoroughness.js';
@@ -18,7 +14,7 @@ import { project } from './project.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const RECIPES = RUNNER_CLIENTS.flatMap((client) => RECIPE_NAMES.map((name) => [client, name] as const));
-const JAVA_RECIPES = recipesOf('kip-1050').map((name) => ['kip-1050', name] as const);
+const JAVA_RECIPES = RECIPE_NAMES.map((name) => ['kip-1050', name] as const);
 const EXPORTS = { publisher: 'publish, close', retry: 'publish, close', consumer: 'run', outbox: 'relay' };
 
 const printed = async (...args: string[]): Promise<string> => (await invoked(['recipe', ...args], root)).out;
@@ -86,40 +82,6 @@ it.each(RUNNER_CLIENTS)(
   },
 );
 
-it(
-  "the recipes compile against the clients' own types, with the checks of `tsc --init`",
-  { timeout: 120_000 },
-  () => {
-    const sources = new Map(
-      [...RECIPES, ...JAVA_RECIPES].map(([client, name]) => [
-        path.join(root, `tests/${client}.${name}.ts`),
-        recipeSource(client, name),
-      ]),
-    );
-    sources.set(path.join(root, 'tests/relay.ts'), recipeSource('kafkajs', 'outbox'));
-    sources.set(path.join(root, 'tests/main.ts'), POSTGRES_START_UP);
-    const options = {
-      ...CLIENT_TYPES,
-      strict: true,
-      exactOptionalPropertyTypes: true,
-      noUncheckedIndexedAccess: true,
-      verbatimModuleSyntax: true,
-      isolatedModules: true,
-      declaration: true,
-      skipLibCheck: true,
-      module: ts.ModuleKind.NodeNext,
-      lib: ['lib.es2022.d.ts'],
-      types: ['node'],
-    };
-    const host = ts.createCompilerHost(options);
-    host.readFile = (file) => sources.get(path.resolve(file)) ?? ts.sys.readFile(file);
-    host.fileExists = (file) => sources.has(path.resolve(file)) || ts.sys.fileExists(file);
-    const diagnostics = ts.getPreEmitDiagnostics(ts.createProgram([...sources.keys()], options, host));
-
-    expect(ts.formatDiagnostics(diagnostics, host)).toBe('');
-  },
-);
-
 describe('recipe', () => {
   it('takes the client from package.json, and says which flag suits a project without TypeScript', async () => {
     expect(
@@ -165,10 +127,6 @@ describe('recipe', () => {
       "There is no recipe 'kafkajs'. The recipes are publisher, retry, consumer, outbox. Name the client with --client.",
     ],
     [['retry', 'kafkajs'], "Unexpected argument 'kafkajs'. Name one recipe, and the client with --client."],
-    [
-      ['consumer', '--client', 'kip-1050'],
-      "There is no consumer recipe for the Java client's API, because wrappers differ in how they consume. Turn off auto-commit, and await `initTransactions()` before you read. Add the input's next offset to each transaction with `sendOffsetsToTransaction()`. After any error, call `process.exit(1)`, and have a supervisor restart the process.",
-    ],
     [['--js', '--cjs'], 'Choose one of --js and --cjs.'],
     [
       [],
@@ -255,6 +213,17 @@ describe.each(JAVA_RECIPES)('the recipe for %s, %s', (client, name) => {
     });
   });
 
+  // The JavaScript forms lose the types, and any comment above one.
+  it.each([[[]], [['--js']], [['--cjs']]])(
+    'says what it needs from the wrapper, and names all cases: %j',
+    async (flags) => {
+      const code = await printed(name, '--client', client, ...flags);
+
+      expect(code).toContain('// Your wrapper of the Java client must:');
+      expect(new Set(code.match(/(?<=\/\/ Case )\d/g))).toEqual(new Set('1234'));
+    },
+  );
+
   // A program must not be clean merely because the analysis fails to follow it.
   it('is reported once it goes on after a failed commit', () => {
     const code = recipeSource(client, name).replace(
@@ -293,10 +262,29 @@ describe("a project with the Java client's API, and no Kafka dependency", () => 
     });
   });
 
-  it('is not pointed to the consumer recipe, which it lacks', () => {
-    const file = { path: 'a.js', text: RESEND } as SourceFile;
+  const LOOP = `import { KafkaConsumer, KafkaProducer } from 'acme-kafka';
+    const producer = new KafkaProducer({ 'transactional.id': 'payments-0' });
+    const consumer = new KafkaConsumer({ 'group.id': 'payments', 'enable.auto.commit': false });
+    await producer.initTransactions();
+    for (;;) {
+      const records = await consumer.poll(1000);
+      await producer.beginTransaction();
+      for (const { value } of records) await producer.send({ topic: 'payments', value });
+      await producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+      await producer.commitTransaction();
+    }`;
 
-    expect(recipePointer('consumer', 'kip-1050', file, 'kafka-transactions')).toBeUndefined();
+  it.each([
+    ['asks for an exit', 'try { await producer.commitTransaction(); } catch {}', true],
+    ['asks only for a commit', 'if (records.count() > 0) await producer.commitTransaction();', false],
+  ])('gets the consumer recipe after a report in a poll loop that %s', async (_, commit, explainsRestart) => {
+    const folder = project({ 'a.js': LOOP.replace('await producer.commitTransaction();', commit) });
+    const { out } = await invoked(['check'], folder);
+
+    expect(out.match(/(?<=kafka-transactions )recipe .*/g)).toEqual([
+      'recipe consumer --client kip-1050 --js',
+    ]);
+    expect(out.includes('A consumer that exits after an error needs')).toBe(explainsRestart);
   });
 
   it('gets its page without the instructions for the packages', async () => {

@@ -10,9 +10,25 @@ export interface Publisher {
   close(): Promise<void>;
 }
 
+export interface Position {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: bigint;
+}
+
+export interface Input extends Position {
+  readonly value: string;
+}
+
 /** What the recipes export. Each has only one of these. */
 export interface JavaRecipe {
   createPublisher(createProducer: () => unknown): Publisher;
+  run(
+    producer: unknown,
+    consumer: unknown,
+    transform: (input: Input) => unknown,
+    stop: AbortSignal,
+  ): Promise<void>;
   relay(outbox: OutboxTable, createProducer: () => unknown): Promise<void>;
 }
 

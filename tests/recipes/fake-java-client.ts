@@ -3,8 +3,10 @@
  * each call that KIP-1050 forbids.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Position } from '../harness/java-recipes.js';
 
-export type Call = 'create' | 'init' | 'begin' | 'send' | 'commit' | 'abort' | 'close';
+type ProducerCall = 'create' | 'init' | 'begin' | 'send' | 'sendOffsets' | 'commit' | 'abort' | 'close';
+export type Call = ProducerCall | 'poll' | 'groupMetadata' | 'seek' | 'closeConsumer';
 
 export const javaError = (name: string, cause?: Error): Error =>
   Object.assign(new Error(name, { cause }), { name });
@@ -13,6 +15,18 @@ export const TIMEOUT = javaError('TimeoutException');
 export const ABORTABLE = javaError('TransactionAbortableException');
 export const WRAPPED_ABORTABLE = javaError('KafkaException', ABORTABLE);
 export const FENCED = javaError('ProducerFencedException');
+
+/** The errors that the tests inject at each call. */
+export const ERRORS = {
+  'a timeout': TIMEOUT,
+  'an abortable error': ABORTABLE,
+  'a wrapped abortable error': WRAPPED_ABORTABLE,
+  'a wrapped timeout': javaError('KafkaException', TIMEOUT),
+  fencing: FENCED,
+  'an invalid configuration': javaError('TopicAuthorizationException'),
+  'an unknown error': new Error('unknown'),
+  'a rejection without an error': undefined,
+};
 
 export interface Fault {
   readonly call: Call;
@@ -25,12 +39,14 @@ export interface Fault {
   readonly showsAtCommit?: boolean;
 }
 
+export const GROUP = { groupId: 'payments' };
+
 type State = 'new' | 'ready' | 'open' | 'must-abort' | 'in-doubt' | 'broken' | 'closed';
 
 const ALLOWED_CALLS: Readonly<Record<State, readonly Call[]>> = {
   new: ['init', 'close'],
   ready: ['begin', 'close'],
-  open: ['send', 'commit', 'abort', 'close'],
+  open: ['send', 'sendOffsets', 'commit', 'abort', 'close'],
   'must-abort': ['abort', 'close'],
   'in-doubt': ['commit', 'close'],
   broken: ['close'],
@@ -42,7 +58,8 @@ function stateAfter(call: Call, error: unknown, before: State): State {
   if (call === 'close') return 'closed';
   if (call === 'commit' && error === TIMEOUT) return 'in-doubt';
   if (call === 'commit' && isAbortable && before !== 'in-doubt') return 'must-abort';
-  if (call === 'send' && (isAbortable || error === TIMEOUT)) return 'must-abort';
+  const isSend = call === 'send' || call === 'sendOffsets';
+  if (isSend && (isAbortable || error === TIMEOUT)) return 'must-abort';
   return 'broken';
 }
 
@@ -50,6 +67,8 @@ export class FakeJavaClient {
   readonly calls: Call[] = [];
   /** The values that a `read_committed` consumer gets. */
   readonly committed: string[] = [];
+  /** The group's committed offset for each partition. */
+  readonly offsets = new Map<number, bigint>();
   readonly forbiddenCalls: string[] = [];
   readonly producers: FakeProducer[] = [];
   /** The faults that have not struck yet. They strike in order. */
@@ -87,6 +106,7 @@ export class FakeJavaClient {
 class FakeProducer {
   state: State = 'new';
   private written: string[] = [];
+  private offsets: Position[] = [];
   private hiddenFault: Fault | undefined;
 
   constructor(private readonly client: FakeJavaClient) {}
@@ -106,13 +126,24 @@ class FakeProducer {
     return this.execute('send', 'open', () => this.written.push(value));
   }
 
+  sendOffsetsToTransaction(offsets: Position[], group: unknown): Promise<void> {
+    if (group !== GROUP) this.client.forbiddenCalls.push("sendOffsets without the consumer's group");
+    return this.execute('sendOffsets', 'open', () => (this.offsets = offsets));
+  }
+
   commitTransaction(): Promise<void> {
-    return this.execute('commit', 'ready', () => this.client.committed.push(...this.written.splice(0)));
+    return this.execute('commit', 'ready', () => {
+      this.client.committed.push(...this.written.splice(0));
+      for (const { partition, offset } of this.offsets.splice(0)) this.client.offsets.set(partition, offset);
+    });
   }
 
   abortTransaction(): Promise<void> {
     this.hiddenFault = undefined;
-    return this.execute('abort', 'ready', () => (this.written = []));
+    return this.execute('abort', 'ready', () => {
+      this.written = [];
+      this.offsets = [];
+    });
   }
 
   close(): Promise<void> {

@@ -6,9 +6,9 @@ import { javaRecipeCode, loadJavaRecipe, type Publisher } from '../harness/java-
 import { OutboxTable } from '../harness/outbox-table.js';
 import {
   ABORTABLE,
+  ERRORS,
   FakeJavaClient,
   FENCED,
-  javaError,
   TIMEOUT,
   WRAPPED_ABORTABLE,
   type Fault,
@@ -18,16 +18,6 @@ const CODE = {
   publisher: await javaRecipeCode('publisher'),
   retry: await javaRecipeCode('retry'),
   outbox: await javaRecipeCode('outbox'),
-};
-
-const ERRORS = {
-  'a timeout': TIMEOUT,
-  'an abortable error': ABORTABLE,
-  'a wrapped abortable error': WRAPPED_ABORTABLE,
-  'a wrapped timeout': javaError('KafkaException', TIMEOUT),
-  fencing: FENCED,
-  'an unknown error': new Error('unknown'),
-  'a rejection without an error': undefined,
 };
 
 const FAILED_SEND: Fault = { call: 'send', error: ABORTABLE, skip: 1 };
@@ -219,6 +209,35 @@ describe.each<[string, Fault, string]>([
 
     await expect(publisher.publish(messages('a'))).rejects.toBe(fault.error);
     expect(client.calls.join(' ')).toBe(`create init ${aborted} ${aborted} ${aborted}`);
+  });
+});
+
+describe.each([
+  ['no name', class extends Error {}],
+  [
+    'the name of their base class',
+    class extends Error {
+      override name = 'KafkaException';
+    },
+  ],
+])('with error classes that have %s', (_, Base) => {
+  class KafkaException extends Base {}
+  class TimeoutException extends KafkaException {}
+  class TransactionAbortableException extends KafkaException {}
+  class ProducerFencedException extends KafkaException {}
+
+  it.each([
+    ['send', new TimeoutException(), 'abort'],
+    ['send', new TransactionAbortableException(), 'abort'],
+    ['commit', new KafkaException('', { cause: new TransactionAbortableException() }), 'abort'],
+    ['commit', new TimeoutException(), 'commit'],
+    ['commit', new KafkaException(), 'close'],
+    ['send', new ProducerFencedException(), 'close'],
+  ] as const)('a %s that fails with %o is followed by %s', async (call, error, next) => {
+    const { client, publisher } = start(CODE.publisher, [{ call, error }]);
+    await resolves(publisher.publish(messages('a')));
+
+    expect(client.calls[client.calls.indexOf(call) + 1]).toBe(next);
   });
 });
 

@@ -6,9 +6,9 @@ import { dirname } from 'node:path';
 import { possibleClients } from '../../clients/derived-facts.js';
 import { valueFor } from '../../analysis/checks/finding-kind.js';
 import type { Finding, Footprint } from '../../analysis/result.js';
-import type { ClientId } from '../../clients/index.js';
+import { profileOf, type ClientId } from '../../clients/index.js';
 import { clientsAt } from '../client-choice.js';
-import { RECIPE_CLIENTS, recipesOf, type RecipeClient, type RecipeName } from '../recipes.js';
+import { RECIPE_CLIENTS, type RecipeClient, type RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
 import { DESCRIPTORS } from '../kind-descriptors.js';
 import { servesConsumer } from '../../rules/messages/recovery-advice.js';
@@ -33,6 +33,10 @@ const SHOWN_REMEDIES: Readonly<Record<RecipeName, readonly Remedy[]>> = {
 const agreesWith = (recipe: RecipeName, remedies: readonly Remedy[]): boolean =>
   SHOWN_REMEDIES[recipe].some((remedy) => remedies.includes(remedy));
 
+/** The consumer recipe for the Java client's API is KIP-1050's own loop, which suits any report in one. */
+const isInPollLoop = (finding: Finding): boolean =>
+  servesConsumer(finding) && profileOf(finding.client).isJavaPort === true;
+
 /** These recipes queue their calls, so each tick of a timer would queue the same unsent rows again. */
 const isQueueing = (recipe: RecipeName | undefined): boolean => recipe === 'publisher' || recipe === 'retry';
 
@@ -49,6 +53,8 @@ function recipeForTimer(recipe: RecipeName | undefined, { timerOverlap }: Findin
 function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | undefined {
   // The recipes create the producer, which is the job of the runner or the package here.
   if (finding.hasRunner || finding.producerOwner !== undefined) return undefined;
+
+  if (isInPollLoop(finding)) return 'consumer';
 
   const usual = valueFor(DESCRIPTORS[finding.kind].recipe, finding); // the recipe for this kind of mistake
   // In a consumer, the consumer recipe takes the place of any other.
@@ -79,8 +85,7 @@ function languageFlagOf({ path, text }: SourceFile): string[] {
 }
 
 /**
- * The command that prints a recipe for a client, in the language of a file. Undefined if the client lacks
- * that recipe.
+ * The command that prints a recipe for a client, in the language of a file.
  *
  * @param invocation - The start of the command line.
  */
@@ -90,11 +95,8 @@ export function recipePointer(
   file: SourceFile,
   invocation: string,
   isAlternative = false,
-): RecipePointer | undefined {
-  const possible = RECIPE_CLIENTS.filter(
-    (client) => possibleClients(id).includes(client) && recipesOf(client).includes(name),
-  );
-  if (possible.length === 0) return undefined;
+): RecipePointer {
+  const possible = RECIPE_CLIENTS.filter((client) => possibleClients(id).includes(client));
   const client = clientAmong(possible, file);
   const args = client ? [name, '--client', client, ...languageFlagOf(file)] : ['--help'];
   const recipeCommand = [invocation, 'recipe', ...args].join(' ');
@@ -116,7 +118,12 @@ export function recipePointerFor(
   textsInTimer: Pick<Report, 'message' | 'problem' | 'help'> | undefined,
 ): RecipePointer | undefined {
   const recipe = recipeFor(finding, remedies);
-  const pointerTo = (name: RecipeName): RecipePointer | undefined =>
+  if (recipe && isInPollLoop(finding) && !agreesWith(recipe, remedies)) {
+    // The help asks for no exit, so leave out what `check` says about restarts.
+    const pointer = recipePointer(recipe, finding.client, file, invocation);
+    return { recipe: pointer.recipe, recipeCommand: pointer.recipeCommand };
+  }
+  const pointerTo = (name: RecipeName): RecipePointer =>
     recipePointer(name, finding.client, file, invocation, !agreesWith(name, remedies));
   const pointer = recipe && pointerTo(recipe);
   if (!pointer || !isQueueing(recipe)) return pointer;

@@ -1,9 +1,10 @@
-/* A wrapper with the Java client's API around Apache's own producer, which runs in ProducerBridge.java. */
+/* A wrapper with the Java client's API around Apache's own clients, which run in ClientBridge.java. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Operation } from '../../../src/taxonomy/index.js';
+import type { Input, Position } from '../../harness/java-recipes.js';
 import { kafkaClassPath } from '../harness/kafka-jars.js';
 import type { Application } from '../harness/scenario.js';
 
@@ -20,7 +21,14 @@ function errorOf([name, ...causes]: readonly string[]): Error | undefined {
   return Object.assign(new Error(name, { cause: errorOf(causes) }), { name });
 }
 
-/** One Java process for any number of producers. */
+const positionText = ({ topic, partition, offset }: Position): string => `${topic}:${partition}:${offset}`;
+
+function inputOf(text: string): Input {
+  const [topic = '', partition, offset = '', value = ''] = text.split(':');
+  return { topic, partition: Number(partition), offset: BigInt(offset), value };
+}
+
+/** One Java process for any number of clients. */
 export class JavaBridge {
   private readonly java = spawn(
     'java',
@@ -30,19 +38,19 @@ export class JavaBridge {
       '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',
       '-cp',
       kafkaClassPath(),
-      path.join(import.meta.dirname, '../ProducerBridge.java'),
+      path.join(import.meta.dirname, '../ClientBridge.java'),
     ],
     { stdio: ['pipe', 'pipe', 'inherit'] },
   );
   private readonly exited = once(this.java, 'exit');
-  /** The pending call of each producer. */
-  private readonly pending = new Map<string, (error: Error | undefined) => void>();
-  private producerCount = 0;
+  /** The pending call of each client. */
+  private readonly pending = new Map<string, (answer: string[]) => void>();
+  private clientCount = 0;
 
   constructor() {
     createInterface(this.java.stdout).on('line', (line) => {
-      const [producer = '', ...classes] = line.split(' ');
-      this.pending.get(producer)?.(errorOf(classes));
+      const [client = '', ...answer] = line.split(' ');
+      this.pending.get(client)?.(answer);
     });
   }
 
@@ -56,11 +64,11 @@ export class JavaBridge {
     { address, scenario }: Application,
     { settings = [], sendsWithoutWaiting = false }: JavaOptions,
   ): Promise<object> {
-    const producer = String(this.producerCount++);
+    const producer = String(this.clientCount++);
     const id = scenario.name('orders-0');
     scenario.transactionalIds.add(id);
     await this.request(producer, [
-      'create',
+      'createProducer',
       `bootstrap.servers=${address}`,
       `transactional.id=${id}`,
       ...settings,
@@ -79,17 +87,45 @@ export class JavaBridge {
     return {
       initTransactions: () => call('init'),
       beginTransaction: () => call('begin').then(() => scenario.reach('after begin')),
-      send: (value: string) => call('send', [sendMethod, scenario.outputTopic, value]),
+      send: ({ key, value }: { key?: string | null; value: string }) =>
+        call('send', [sendMethod, scenario.outputTopic, value, key ?? '']),
+      sendOffsetsToTransaction: (offsets: Position[], consumer: string) =>
+        call('sendOffsets', ['sendOffsets', consumer, ...offsets.map(positionText)]),
       commitTransaction: () => scenario.reach('before commit').then(() => call('commit')),
       abortTransaction: () => call('abort'),
       close: () => call('close'),
     };
   }
 
-  private async request(producer: string, words: readonly string[]): Promise<void> {
-    const answered = new Promise<Error | undefined>((resolve) => this.pending.set(producer, resolve));
-    this.java.stdin.write(`${producer} ${words.join(' ')}\n`);
-    const error = await Promise.race([answered, this.exited.then(() => new Error('Java has exited'))]);
-    if (error) throw error;
+  /** A consumer of `orders` in the group `payments`, with the settings that the recipe asks for. */
+  async createConsumer({ address, scenario }: Application): Promise<object> {
+    const consumer = String(this.clientCount++);
+    const call = (...words: string[]): Promise<string[]> => this.request(consumer, words);
+    await call(
+      'createConsumer',
+      `bootstrap.servers=${address}`,
+      `group.id=${scenario.name('payments')}`,
+      'enable.auto.commit=false',
+      'isolation.level=read_committed',
+      'auto.offset.reset=earliest',
+      'max.poll.records=2',
+    );
+    await call('subscribe', scenario.name('orders'));
+    return {
+      poll: async (timeoutMs: number) => (await call('poll', String(timeoutMs))).map(inputOf),
+      // The metadata stays in Java, under the consumer's number.
+      groupMetadata: () => call('groupMetadata').then(() => consumer),
+      seek: (partition: Omit<Position, 'offset'>, offset: bigint) =>
+        call('seek', positionText({ ...partition, offset })),
+      close: () => call('closeConsumer'),
+    };
+  }
+
+  private async request(client: string, words: readonly string[]): Promise<string[]> {
+    const answered = new Promise<string[]>((resolve) => this.pending.set(client, resolve));
+    this.java.stdin.write(`${client} ${words.join(' ')}\n`);
+    const [status, ...results] = await Promise.race([answered, this.exited.then(() => [])]);
+    if (status === 'ok') return results;
+    throw errorOf(results) ?? new Error('Java has exited');
   }
 }
