@@ -53,6 +53,20 @@ it.each([
   ["process.env.TOPIC ??= 'orders';", true],
   ["import 'dotenv/config';", true],
   ['register();', true],
+  ['register`orders`;', true],
+  ['await ready;', true],
+  ["if (!process.env.TOPIC) throw 'no topic';", true],
+  ['for (const step of steps);', true],
+  ['export const ALL = [...steps];', true],
+  ['export const ALL = new Set(steps);', true],
+  ['const lazy = { get all() { return register(); } }; export const { all } = lazy;', true],
+  ['class Registry { static { ready; } }', true],
+  ['class Service { constructor(@inject bus) {} }', true],
+  ['using lock = held;', true],
+  ["import setup = require('./setup.js');", true],
+  ['module.exports = globalThis.limits = {};', true],
+  ['export class Late extends Error { code = -1; get text() { return describe(this); } }', false],
+  ["export const CODES = new Set(['a']); exports.NAMES = Object.freeze({ a: `a` });", false],
 ])('keeps a module loaded only if it may have side effects: %s', (effect, isLoaded) => {
   const work =
     'for (let n = 0; ; n++) { try { await tx.send(record); break; } catch (error) { if (n > LIMIT) throw error; } }';

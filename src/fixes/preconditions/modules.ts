@@ -2,10 +2,10 @@
 import { isBuiltin } from 'node:module';
 import { isClientPackage } from '../../clients/packages.js';
 import { LIBRARIES } from '../../analysis/models/libraries/index.js';
-import { enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
+import { enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { importedFrom } from '../../support/syntax/imported-from.js';
-import { isWritten } from '../../support/syntax/usage.js';
+import { hasType } from '../../support/syntax/node-kinds.js';
 import { globalPathOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import { parsedFiles } from '../calls.js';
@@ -22,6 +22,44 @@ export const isCommonJsExport = (source: Source, statement: TSESTree.Node): bool
   statement.expression.type === T.AssignmentExpression &&
   ['module', 'exports'].includes(source.getFirstToken(statement)?.value ?? '');
 
+/** Syntax that runs no code by itself. Its parts are judged separately. */
+const DECLARATIVE_SYNTAX =
+  /^(?:Program|(?:Import|Export)\w+|(?:Function|Class)\w+|ArrowFunctionExpression|VariableDeclarator|(?:Expression|Empty)Statement|(?:Private)?Identifier|Literal|TemplateElement|(?:Object|Array|This)Expression|ObjectPattern|TS\w+)$/;
+
+/** Whether a node outside any function is known to run no code when its module loads. */
+function runsNoCode(source: Source, node: TSESTree.Node): boolean {
+  switch (node.type) {
+    case T.CallExpression:
+    case T.NewExpression:
+      // `const CODES = new Set([…])`
+      return (
+        ['Set', 'Map', 'Object.freeze'].includes(globalPathOf(source, node.callee) ?? '') &&
+        node.arguments.every((argument) => hasType(argument, [T.ArrayExpression, T.ObjectExpression]))
+      );
+    case T.AssignmentExpression:
+      // `exports.CODES = …`
+      return /^(?:module\.)?exports\b/.test(source.getText(node.left));
+    case T.VariableDeclaration:
+      return !node.kind.includes('using');
+    case T.UnaryExpression:
+      return node.argument.type === T.Literal;
+    case T.TemplateLiteral:
+      return node.expressions.length === 0;
+    // Reading a member, as in `Errors.Base`, would run a getter of an object or a class.
+    case T.Property:
+      return node.kind === 'init' && !node.computed;
+    case T.MethodDefinition:
+      return !node.computed && (!node.static || node.kind === 'method');
+    case T.MemberExpression:
+    case T.PropertyDefinition:
+      return !node.computed;
+    case T.TSImportEqualsDeclaration:
+      return false; // `import setup = require('./setup')`
+    default:
+      return DECLARATIVE_SYNTAX.test(node.type);
+  }
+}
+
 /**
  * Whether a file only declares and exports.
  *
@@ -29,6 +67,8 @@ export const isCommonJsExport = (source: Source, statement: TSESTree.Node): bool
  */
 function onlyDeclares(source: Source, mayLoad: (specifier: string, isBare: boolean) => boolean): boolean {
   return nodesIn(source, source.ast).every((node) => {
+    // The decorator of a parameter is inside its function, but runs when the class is defined.
+    if (node.type === T.Decorator) return false;
     // Code in a function does not run when the module loads.
     if (enclosingFunction(node)) return true;
     // `import … from 'm'`, `export … from 'm'` or `import('m')`
@@ -39,11 +79,7 @@ function onlyDeclares(source: Source, mayLoad: (specifier: string, isBare: boole
     if (node.type === T.CallExpression && globalPathOf(source, node.callee) === 'require') {
       return mayLoad(importedFrom(source, node) ?? '', node.parent.type === T.ExpressionStatement);
     }
-    // Only calls that build a constant may run, as in `const CODES = new Set([…])`.
-    if ('callee' in node) {
-      return ['Set', 'Map', 'Object.freeze'].includes(globalPathOf(source, node.callee) ?? '');
-    }
-    return isWritten(node) ? isCommonJsExport(source, topLevelOf(node)) : node.type !== T.Decorator;
+    return runsNoCode(source, node);
   });
 }
 
