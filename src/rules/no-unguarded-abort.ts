@@ -3,6 +3,7 @@
  *
  * - checks/errors/unguarded-abort.ts
  */
+import { profileOf } from '../clients/index.js';
 import { guardedAbort } from '../fixes/rules/no-unguarded-abort.js';
 import { createRule } from './create-rule.js';
 
@@ -19,11 +20,16 @@ export const noUnguardedAbort = createRule({
       problem: 'If this abort fails, its error replaces the original error from {{place}}.',
       help: "Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
     },
+    unguardedJava: {
+      problem: 'If this abort fails, its error replaces the original error from {{place}}.',
+      help: "Catch the abort's error and throw both in an AggregateError, so that the caller learns that the abort has failed.",
+    },
   },
   fixes: {
     guard: "Log the abort's error, and go on with the original one.{{remaining}}",
+    throwBoth: 'If the abort fails, throw both errors in an AggregateError.{{remaining}}',
   },
   kinds: ['unguarded-abort'],
-  message: () => ({ messageId: 'unguarded' }),
+  message: ({ client }) => ({ messageId: profileOf(client).isJavaPort ? 'unguardedJava' : 'unguarded' }),
   candidates: guardedAbort,
 });

@@ -2,9 +2,66 @@ import { RuleTester } from '../harness/rule-tester.js';
 import { noUnguardedAbort } from '../../src/rules/no-unguarded-abort.js';
 import { kafkajs } from '../rules/clients.js';
 
+const SEND = 'await producer.send(record);';
+const COMMIT = 'await producer.commitTransaction();';
+const javaApi = (test: string, attempt: string, rest = ''): string => `
+export async function publish(producer, record) {
+  await producer.beginTransaction();
+  try { ${attempt} } catch (error) {
+    if (${test}) await producer.abortTransaction();
+    throw error;
+  }
+  ${rest}
+}`;
+
 new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
-  valid: [],
+  valid: [
+    {
+      name: "aborts only after an abortable error, with the Java client's API",
+      code: javaApi("error.name === 'TransactionAbortableException'", `${SEND} ${COMMIT}`),
+    },
+    {
+      name: "also aborts after a send's timeout, with the Java client's API",
+      code: javaApi(
+        "['TransactionAbortableException', 'TimeoutException'].includes(error.name)",
+        SEND,
+        COMMIT,
+      ),
+    },
+  ],
   invalid: [
+    {
+      name: "throws both errors, with the Java client's API",
+      filename: 'file.js',
+      diff: `
+ export async function publish(producer, record) {
+   await producer.beginTransaction();
+   try {
+     await producer.send(record);
+   } catch (error) {
+-    await producer.abortTransaction();
++    await producer.abortTransaction().catch((abortError) => {
++      throw new AggregateError([error, abortError], 'Failed to abort the transaction');
++    });
+     throw error;
+   }
+   await producer.commitTransaction();
+ }
+`,
+      errors: [
+        {
+          messageId: 'unguardedJava',
+          suggestions: [
+            { messageId: 'throwBoth', desc: 'If the abort fails, throw both errors in an AggregateError.' },
+          ],
+        },
+      ],
+    },
+    {
+      name: "offers no log line where AggregateError is something else, with the Java client's API",
+      code: javaApi("error.name !== 'ProducerFencedException'", SEND, COMMIT) + '\nclass AggregateError {}',
+      errors: [{ messageId: 'unguardedJava' }],
+    },
     {
       name: 'logs the failure of the abort',
       diff: kafkajs(`

@@ -1,22 +1,26 @@
+import { profileOf } from '../../clients/index.js';
 import { enclosingCatch } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { guarded } from '../editing/abort-guard.js';
+import { guarded, throwingBoth } from '../editing/abort-guard.js';
 import { awaitingStatement } from '../editing/statements.js';
 import { canBeGuarded } from '../preconditions/after-abort.js';
 import { isUnguarded } from '../preconditions/handlers.js';
 
-/** Adds a `.catch()` that logs the abort's error, so that the handler goes on with the original error. */
-export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
+/** Adds a `.catch()` to the abort, so that the original error is not lost. */
+export function guardedAbort(context: FixContext): Candidate<'guard' | 'throwBoth'>[] {
   const { node } = context.finding;
   const handler = enclosingCatch(node);
   if (awaitingStatement(node)?.type !== T.ExpressionStatement || !handler || !canBeGuarded(context, node)) {
     return [];
   }
   // A guard would keep the abort's own handler from running.
-  if (!isUnguarded(node)) return [];
-  const change = guarded(context, node);
-  return change.length > 0 && !isTested(context) ? [{ change, messageId: 'guard' }] : [];
+  if (!isUnguarded(node) || isTested(context)) return [];
+
+  // With the Java client's API, a caller that got only the original error could take the producer for usable.
+  const { isJavaPort } = profileOf(context.finding.client);
+  const change = isJavaPort ? throwingBoth(context, node) : guarded(context, node);
+  return change.length > 0 ? [{ change, messageId: isJavaPort ? 'throwBoth' : 'guard' }] : [];
 }
 
 /** Whether an outer handler tests the abort's error, which the added `.catch()` would keep from it. */

@@ -24,7 +24,10 @@ itTellsApart('require-application-recoverable-path', [
   ),
 ]);
 
-const retrying = (thrown: string) => `export async function publish(producer, record) {
+const retrying = (
+  thrown: string,
+  retried = 'NotEnoughReplicasException',
+) => `export async function publish(producer, record) {
   let last;
   for (let attempt = 0; attempt < 3; attempt++) {
     try {
@@ -32,7 +35,7 @@ const retrying = (thrown: string) => `export async function publish(producer, re
       await producer.send(record);
       return await producer.commitTransaction();
     } catch (error) {
-      if (error.name !== 'TransactionAbortableException') throw error;
+      if (error.name !== '${retried}') throw error;
       console.warn((last = error));
       await producer.abortTransaction(); ${HERE}
     }
@@ -42,4 +45,10 @@ const retrying = (thrown: string) => `export async function publish(producer, re
 
 itTellsApart('no-unguarded-abort', [
   twins('a retry loop that ends with the original error', retrying, 'last', "new Error('gave up')"),
+  twins(
+    'an abort after an error that is not abortable',
+    (retried) => retrying('last', retried),
+    'NotEnoughReplicasException',
+    'TransactionAbortableException',
+  ),
 ]);

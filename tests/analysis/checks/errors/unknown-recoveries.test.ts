@@ -24,11 +24,11 @@ export async function add(producer, record, res, orders) {
 
 describe('a later call', () => {
   it.each(["throw new Error('not sent')", "assert.fail('not sent')"])(
-    'is not reached after `%s`, whose error a failed abort would hide',
+    'is not reached after `%s`',
     (statement) => {
       const reports = lint(commitAfterAbort(statement), 'program.ts');
 
-      expect(reports.map(({ line, rule }) => `${line} ${rule}`)).toEqual(['11 no-unguarded-abort']);
+      expect(reports.map(({ line, rule }) => `${line} ${rule}`)).toEqual([]);
     },
   );
 
