@@ -1,6 +1,6 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
-import { isFileSkipped, mayHaveUncheckedTransaction } from './analysis/index.js';
+import { hasOversizedTransaction, isFileSkipped, mayHaveUncheckedTransaction } from './analysis/index.js';
 import { NAMESPACE, optionsOfPreset, presets, typeCheckedPresets, type PresetName } from './presets.js';
 import { ConfigurationError } from './configuration-error.js';
 import { documentationUrl } from './documentation-url.js';
@@ -24,11 +24,12 @@ interface LegacyPreset {
   readonly settings?: NonNullable<Preset['settings']>;
 }
 
-/** Whether a rule has anything to look at in a file. Two rules also look at files that are not analysed. */
+/** Whether a rule has anything to look at in a file. Three rules also look at files that are not analysed. */
 function isNeeded(name: RuleName, context: Parameters<OwnRule['create']>[0]): boolean {
   const { sourceCode } = context;
   if (name === 'no-outdated-runner') return Boolean(runnerCommentIn(sourceCode.text));
   if (name === 'no-unchecked-transaction') return mayHaveUncheckedTransaction(sourceCode, context);
+  if (name === 'require-complete-analysis' && hasOversizedTransaction(sourceCode, context)) return true;
   return !isFileSkipped(sourceCode, context);
 }
 

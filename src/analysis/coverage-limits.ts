@@ -12,7 +12,7 @@
 
 /**
  * A larger file is not analysed. It is nearly always generated, and can take minutes.
- * Notice: a `too-large` note, and `explain`.
+ * Notice: a note, `explain`, and `require-complete-analysis` if its text shows a transaction.
  */
 export const MAX_SOURCE_BYTES = 2_000_000;
 

@@ -59,7 +59,7 @@ export async function* selectedFiles(
     } else if (file.kind === 'ignored') {
       ignored++;
       onIgnored?.(path);
-    } else if (mayConcernKafka(path)) {
+    } else if (file.hasTransaction ?? mayConcernKafka(path)) {
       yield file;
     }
   }

@@ -3,13 +3,13 @@
  * the analysis takes: `analysisOf(sourceCode, context)`. Each gives a `Failure` instead if it cannot.
  */
 import { isUtf8 } from 'node:buffer';
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
-import { MAX_SOURCE_BYTES } from '../analysis/coverage-limits.js';
 import { SKIP_REASONS, type SkipReason } from '../analysis/selection/plan.js';
-import { generatedKindOf, type GeneratedKind } from '../analysis/project/generated-code.js';
+import { generatedKindOf, showsTransaction, type GeneratedKind } from '../analysis/project/generated-code.js';
+import { isTestFile } from '../analysis/project/test-files.js';
 import { skipReasonOf, usesTypes, type FileContext } from '../analysis/index.js';
 import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../analysis/project/file-system.js';
@@ -47,6 +47,8 @@ export interface SkippedFile {
   readonly kind: 'ignored' | 'compiled' | GeneratedKind;
   readonly file: string;
   readonly message: string;
+  /** It is skipped only for its size, and its text shows a transaction. */
+  readonly hasTransaction?: true;
 }
 
 export interface ParsedFile {
@@ -106,13 +108,14 @@ export async function readSourceFile(
     : 'The file is ignored by the ESLint configuration.';
   if (!config) return { kind: 'ignored', file: name, message: ignored };
   try {
-    if (statSync(path).size > MAX_SOURCE_BYTES) return skippedFile(name, 'too-large');
     const bytes = readFileSync(path);
     const text = decoded(bytes);
     const kind = generatedKindOf(text);
-    return kind
-      ? skippedFile(name, kind)
-      : { path, name, text, isUtf8: isUtf8(bytes), config, configuration };
+    if (!kind) return { path, name, text, isUtf8: isUtf8(bytes), config, configuration };
+
+    const hasTransaction =
+      kind === 'too-large' && showsTransaction(text) && !isTestFile(path, text, configuration.cwd);
+    return { ...skippedFile(name, kind), ...(hasTransaction && { hasTransaction }) };
   } catch (error) {
     return { failure: 'unreadable', message: `${name}: Cannot read the file: ${reasonOf(error)}` };
   }

@@ -4,7 +4,8 @@
  * - coverage-limits.ts
  * - results/reached-limits.ts
  */
-import { analysisOf, isFileSkipped } from '../analysis/index.js';
+import { MAX_SOURCE_BYTES } from '../analysis/coverage-limits.js';
+import { analysisOf, hasOversizedTransaction, isFileSkipped } from '../analysis/index.js';
 import type { ReachedLimit } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
 import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
@@ -14,7 +15,10 @@ import { placeRelativeTo } from './messages/relative-places.js';
 
 const name = 'require-complete-analysis';
 
-const MESSAGES: Record<ReachedLimit['kind'], Wording> = {
+/** `length` is the limit on the linted file itself, which is then not analysed at all. */
+type Limit = Omit<ReachedLimit, 'kind'> & { readonly kind: ReachedLimit['kind'] | 'length' };
+
+const MESSAGES: Record<Limit['kind'], Wording> = {
   states: {
     problem:
       'This transaction has too many paths to analyse (more than {{maximum}} {{place}}), so mistakes in it may go unreported.',
@@ -54,15 +58,19 @@ const MESSAGES: Record<ReachedLimit['kind'], Wording> = {
       'The imported file {{file}} exceeds the limit of {{maximum}} bytes, so mistakes may go unreported.',
     help: 'Split it, or describe it in the `modules` setting.',
   },
+  length: {
+    problem: 'This file exceeds the limit of {{maximum}} bytes, so its transactions were not checked.',
+    help: 'Move them to a smaller file, or ignore this one if it is generated.',
+  },
 };
 
-const placeholdersOf = ({ maximum, remote }: ReachedLimit): Record<string, string | undefined> => ({
+const placeholdersOf = ({ maximum, remote }: Limit): Record<string, string | undefined> => ({
   maximum: maximum?.toLocaleString('en-US'),
   place: remote ? `in ${remote.file}:${remote.line}` : 'here',
   file: remote?.file,
 });
 
-function textsOf(limit: ReachedLimit): Wording & { readonly message: string } {
+function textsOf(limit: Limit): Wording & { readonly message: string } {
   const wording = wordingWith(MESSAGES[limit.kind], placeholdersOf(limit));
   return { ...wording, message: joined(wording) };
 }
@@ -82,10 +90,14 @@ export const requireCompleteAnalysis: Rule = {
   },
   create(context) {
     const { sourceCode } = context;
-    if (isFileSkipped(sourceCode, context)) return {};
+    const isOversized = hasOversizedTransaction(sourceCode, context);
+    if (isFileSkipped(sourceCode, context) && !isOversized) return {};
     return {
-      'Program:exit'() {
-        for (const limit of analysisOf(sourceCode, context)?.limits ?? []) {
+      'Program:exit'(program) {
+        const limits: readonly Limit[] = isOversized
+          ? [{ kind: 'length', maximum: MAX_SOURCE_BYTES, node: program, remote: undefined }]
+          : (analysisOf(sourceCode, context)?.limits ?? []);
+        for (const limit of limits) {
           const { kind, node, remote, isInCaller } = limit;
           // Only a caller of a transaction was cut off. `check` prints a note for that.
           if (isInCaller) continue;

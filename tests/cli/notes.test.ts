@@ -1,6 +1,8 @@
 import { createRequire } from 'node:module';
+import { Linter } from 'eslint';
 import { Rolldown } from 'tsdown';
 import { describe, expect, it } from 'vitest';
+import plugin from '../../src/index.js';
 import { checked, FLOATING, KAFKAJS, placesIn, RULE } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
@@ -18,9 +20,11 @@ describe('generated files', () => {
     expect(result.notes).toEqual([
       { kind: 'bundle', file: 'bundle.js', message: 'The file is not analysed, because it is a bundle.' },
       {
-        kind: 'too-large',
+        kind: 'unchecked',
+        reason: 'too-large',
         file: 'large.js',
-        message: 'The file is not analysed, because it is larger than 2 MB.',
+        message:
+          'The transactions of this file are not checked, because it is larger than 2 MB. Move them to a smaller file, or pass `--ignore-pattern` if it is generated.',
       },
       { kind: 'minified', file: 'small.js', message: 'The file is not analysed, because it is minified.' },
     ]);
@@ -28,6 +32,34 @@ describe('generated files', () => {
       const { code, out, err } = await invoked([...command.split(' '), 'bundle.js'], cwd);
       expect([code, out + err]).toEqual([0, expect.stringContaining('because it is a bundle')]);
     }
+  });
+
+  describe('over 2 MB', () => {
+    const PADDING = `// ${'-'.repeat(100)}\n`.repeat(20_000);
+    const JAVA_API =
+      'await link.beginTransaction(); await link.send({ topic, value }); await link.commitTransaction();\n';
+
+    it.each([
+      ['a transaction of kafkajs', FLOATING + PADDING, true],
+      ["a transaction of the Java client's API", JAVA_API + PADDING, true],
+      ['Kafka, but no transaction', KAFKAJS + PADDING, false],
+      ["a database's transaction", `await db.transaction(save); res.send('saved');\n${PADDING}`, false],
+      ['a bundle', `var __commonJS = () => {};\n${FLOATING}${PADDING}`, false],
+      ['minified code', `${FLOATING};if(a)b();if(a)b();if(a)b('${'-'.repeat(2_000_000)}')`, false],
+    ])('are reported only if they hold a transaction of their own: %s', async (_name, text, isReported) => {
+      const cwd = project({ 'large.js': text });
+      const rules = { 'kafka/require-complete-analysis': 'error' } as const;
+      const messages = new Linter({ cwd }).verify(text, { plugins: { kafka: plugin }, rules }, 'large.js');
+
+      expect((await checked(cwd, '--error-on-unchecked')).code).toBe(isReported ? 1 : 0);
+      expect(messages.map(({ message }) => message)).toEqual(
+        isReported
+          ? [
+              'This file exceeds the limit of 2,000,000 bytes, so its transactions were not checked. Move them to a smaller file, or ignore this one if it is generated.',
+            ]
+          : [],
+      );
+    });
   });
 
   it('without Kafka get a note only if an argument names them', async () => {

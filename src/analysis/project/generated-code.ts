@@ -3,6 +3,7 @@
  * takes minutes.
  */
 import { MAX_SOURCE_BYTES } from '../coverage-limits.js';
+import { mayHaveUntracedBegin, mentionsProducer } from '../name-guesses/kafka.js';
 
 /** The lines that bundlers write, each after a part of it that is quick to search for. */
 const BUNDLER_MARKS = Object.entries({
@@ -45,7 +46,14 @@ export type GeneratedKind = 'too-large' | 'bundle' | 'minified';
 
 /** Undefined for ordinary source code. */
 export function generatedKindOf(text: string): GeneratedKind | undefined {
-  if (Buffer.byteLength(text) > MAX_SOURCE_BYTES) return 'too-large';
   if (BUNDLER_MARKS.some(([part, line]) => text.includes(part) && line.test(text))) return 'bundle';
-  return isMinified(text) ? 'minified' : undefined;
+  if (isMinified(text)) return 'minified';
+  return Buffer.byteLength(text) > MAX_SOURCE_BYTES ? 'too-large' : undefined;
+}
+
+/** Whether the text of a file that is too large to analyse shows a Kafka transaction. */
+export function showsTransaction(text: string): boolean {
+  // A database has `db.transaction()` too, and may stand beside `res.send()`.
+  const hasKafkaWord = mentionsProducer(text) || /\b(?:abortTransaction|topic)\b/.test(text);
+  return mayHaveUntracedBegin(text, hasKafkaWord);
 }

@@ -1,5 +1,5 @@
 /* Why a transaction was not checked, and what helps. */
-import { MAX_FILE_BYTES } from '../../coverage-limits.js';
+import { MAX_FILE_BYTES, MAX_SOURCE_BYTES } from '../../coverage-limits.js';
 import { importPathOf, packageNameOf } from '../../project/installed/installed-paths.js';
 import type { Obstacle, UnreadableFile } from '../../project/installed/installed-wrappers.js';
 import type { Target } from '../../project/resolution/resolver.js';
@@ -14,6 +14,7 @@ export interface Cause {
     | 'imports-not-followed'
     | 'unknown-origin'
     | 'component'
+    | 'too-large'
     | 'lost-transaction'
     | 'unknown-work'
     | 'step-limit'
@@ -41,6 +42,10 @@ const IMPORTS_OFF: Cause = {
 export const COMPONENT: Cause = {
   reason: 'component',
   message: `${NOT_CHECKED} \`check\` does not analyse Vue, Svelte or Astro files. Move it to a JavaScript or TypeScript module, or lint the file with ESLint and the framework's parser.`,
+};
+export const TOO_LARGE: Cause = {
+  reason: 'too-large',
+  message: `The transactions of this file are not checked, because it is larger than ${MAX_SOURCE_BYTES / 1e6} MB. Move them to a smaller file, or pass \`--ignore-pattern\` if it is generated.`,
 };
 
 const unknownClientApi = (specifier: string): Cause => ({
