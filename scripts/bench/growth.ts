@@ -1,6 +1,9 @@
 // How time and memory grow when a program is ten times as large, and whether its mistakes are still reported.
 
-import { measure } from './measure.js';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { measure, type Usage } from './measure.js';
 import { table } from '../table.js';
 
 const FACTOR = 10;
@@ -122,6 +125,60 @@ const SHAPES: readonly {
   },
 ];
 
+const RESEND = `export const topic = idOf('orders');
+export async function publish(producer, record) {
+  await producer.beginTransaction();
+  try {
+    await producer.send(record);
+  } catch (error) {
+    if (error.name !== 'TimeoutException') throw error;
+    await producer.send(record);
+  }
+  await producer.commitTransaction();
+}`;
+
+const route = (index: number): string => `export function get${index}(req, res) {
+  const item = idOf(req.params.id);
+  if (!item) return res.status(404).send({ error: 'missing' });
+  res.send({ item });
+}`;
+
+/** Writes a project in which files with a resend, and 25 times as many with routes, share an import. */
+function projectWithResends(count: number): string {
+  const folder = mkdtempSync(join(tmpdir(), 'many-resends-'));
+  const writeImporters = (name: string, files: number, code: string): void => {
+    for (let index = 0; index < files; index++) {
+      writeFileSync(join(folder, `${name}-${index}.js`), `import { idOf } from './ids.js';\n${code}\n`);
+    }
+  };
+  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }');
+  writeFileSync(join(folder, 'ids.js'), 'export const idOf = (text) => String(text);\n');
+  writeImporters('publish', count, RESEND);
+  writeImporters('routes', count * 25, repeat(5, route));
+  return folder;
+}
+
+const growthColumns = (small: Usage, large: Usage): string[] =>
+  (['time', 'memory'] as const).flatMap((key) => [
+    `${small[key].toFixed(0)} / ${large[key].toFixed(0)}`,
+    (large[key] / small[key]).toFixed(1),
+  ]);
+
+/** The cost of a whole run of `check`. Sets the exit code if that does not finish. */
+function benchProject(rounds: number): string {
+  const counts = [2, 2 * FACTOR];
+  const jobs = counts.map((count) => ({ cwd: projectWithResends(count) }));
+  try {
+    const [small, large] = measure('check-process.js', jobs, rounds, TIME_LIMIT_MS);
+    if (!small || !large) process.exitCode = 1;
+    const title = `${counts.join(' / ')} files with a resend, each beside 25 with routes`;
+    const columns = small && large ? growthColumns(small, large) : [`over ${TIME_LIMIT_MS}`, '', '', ''];
+    return table(['Project', 'check, CPU ms', 'Ratio', 'Peak MiB', 'Ratio'], [[title, ...columns]]);
+  } finally {
+    for (const { cwd } of jobs) rmSync(cwd, { recursive: true });
+  }
+}
+
 /** Sets the exit code if a program's mistakes are not all reported, or its lint does not finish. */
 export function benchGrowth(rounds: number) {
   const rows = SHAPES.map(({ name, size, text, mistakes = () => 1 }) => {
@@ -139,16 +196,12 @@ export function benchGrowth(rounds: number) {
     }
     const isComplete = small.reports === mistakes(size) && large.reports === mistakes(size * FACTOR);
     if (!isComplete) process.exitCode = 1;
-    const growth = (key: 'time' | 'memory') => [
-      `${small[key].toFixed(0)} / ${large[key].toFixed(0)}`,
-      (large[key] / small[key]).toFixed(1),
-    ];
     return [
       title,
-      ...growth('time'),
-      ...growth('memory'),
+      ...growthColumns(small, large),
       `${small.reports} / ${large.reports}${isComplete ? '' : ' WRONG'}`,
     ];
   });
-  return table(['Program', 'Rules, CPU ms', 'Ratio', 'Added peak MiB', 'Ratio', 'Findings'], rows);
+  const programs = table(['Program', 'Rules, CPU ms', 'Ratio', 'Added peak MiB', 'Ratio', 'Findings'], rows);
+  return `${programs}\n\n${benchProject(rounds)}`;
 }
