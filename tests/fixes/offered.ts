@@ -9,6 +9,30 @@ import { presetWithWholeDescriptions } from '../harness/whole-descriptions.js';
 export const EXPORTED_RESEND =
   'unsafe: Remove the retry, and send once. A timeout will now fail the call. Other code may call the function: check that each caller awaits it, recovers the producer, and does not drop the records of a failed send.';
 
+const suggestedRestart = (reason: string): string =>
+  `editor: Abort the transaction and begin a new one before sending again. ${reason}`;
+
+/** The summaries of a restart that is only suggested. `iterator` is a reason that may follow them. */
+export const RESTARTS = {
+  shared: suggestedRestart(
+    'It is not automatic, because code outside this file may have the producer. Check that no other code sends into this transaction or aborts it, and that the producer has an `abortTransaction()` after which it can begin again.',
+  ),
+  ownProducer: suggestedRestart(
+    'It is not automatic, because this file implements a producer. Check that it has an `abortTransaction()` without arguments and can begin again after it, and that no other code sends into this transaction.',
+  ),
+  stray: suggestedRestart(
+    'It is not automatic, because this file also sends, commits or aborts where it may not have begun a transaction. Check that no other code sends into this transaction or ends it.',
+  ),
+  delayed: suggestedRestart(
+    'It is not automatic, because the begin lacks `await`. Check that nothing changes the records or begins a transaction during the added `await`, and that no other code sends into this transaction or aborts it.',
+  ),
+  onlyIterator: suggestedRestart(
+    'Only a record that is written as `{ topic, value }` gets an autofix. Check that this one holds no iterator, which the first send would empty.',
+  ),
+  iterator:
+    'Only a record that is written as `{ topic, value }` gets an autofix. Check that this one holds no iterator, which the first send would empty.',
+};
+
 /**
  * What the first report of some rules offers, with each tier and description, or with the reason for a
  * refusal.

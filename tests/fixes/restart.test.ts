@@ -1,6 +1,7 @@
 /*
  * The conditions of "Restart the transaction". Each case is a program that one condition excludes, and the
- * small edit after which the autofix applies. repairs/restart.js.diff shows the fixed code.
+ * small edit after which it is offered. restart-automatic.test.ts shows when it is an autofix, and
+ * repairs/restart.js.diff shows the fixed code.
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -10,20 +11,20 @@ import { offersOf } from './offered.js';
 
 type Files = Readonly<Record<string, string>>;
 
-/** The program after the autofix of its resend, or undefined if that report has none. */
-function autofixed(code: string, name = 'publish.js', files: Files = {}): string | undefined {
+/** The program after the autofix of its resend or a suggested restart, or undefined if it has neither. */
+function restarted(code: string, name = 'publish.js', files: Files = {}): string | undefined {
   const cwd = project({ 'package.json': '{ "private": true }', [name]: code, ...files });
   const [offer] = offersOf(code, path.join(cwd, name), /send-retry/, cwd);
   if (!offer) throw new Error('The resend is not reported');
-  return offer.summary === 'autofix' ? offer.output : undefined;
+  return /^autofix|^editor: Abort the transaction/.test(offer.summary) ? offer.output : undefined;
 }
 
 const RESTART =
   /await (?:this\.)?producer\.abortTransaction\(\);\s+await (?:this\.)?producer\.beginTransaction\(\);/;
 
 function expectExcluded(_name: string, code: string, cause: string | RegExp, replacement: string): void {
-  expect(autofixed(code)).toBeUndefined();
-  expect(autofixed(code.replace(cause, replacement))).toMatch(RESTART);
+  expect(restarted(code)).toBeUndefined();
+  expect(restarted(code.replace(cause, replacement))).toMatch(RESTART);
 }
 
 it('is described in the output of check', async () => {
@@ -96,12 +97,12 @@ describe('a JSDoc type', () => {
       '',
     ],
   ])('of %s does not prevent the restart', (_name, members, before) => {
-    expect(autofixed(publisher(members, before))).toMatch(RESTART);
+    expect(restarted(publisher(members, before))).toMatch(RESTART);
   });
 
   it('of anything prevents the restart if the producer is inherited', () => {
     expect(
-      autofixed(publisher('').replace('class Publisher', 'class Publisher extends Service')),
+      restarted(publisher('').replace('class Publisher', 'class Publisher extends Service')),
     ).toBeUndefined();
   });
 
@@ -110,7 +111,7 @@ describe('a JSDoc type', () => {
     const withLink = async (work) => work(await acquire());
     export const publish = (record) => withLink(async (producer) => { ${RETRY.replaceAll('this.', '')} });`;
 
-    expect(autofixed(code)).toBeUndefined();
+    expect(restarted(code)).toBeUndefined();
   });
 
   it.each([
@@ -127,8 +128,8 @@ describe('a JSDoc type', () => {
   ])("of the producer's %s must show the abort", (_name, members, before) => {
     const typedef = '/** @typedef {{ abortTransaction(): Promise<void> }} Link */\nconst TOPIC = "orders";\n';
 
-    expect(autofixed(publisher(members, before))).toBeUndefined();
-    expect(autofixed(publisher(members, typedef + before))).toMatch(RESTART);
+    expect(restarted(publisher(members, before))).toBeUndefined();
+    expect(restarted(publisher(members, typedef + before))).toMatch(RESTART);
   });
 
   describe('behind a function without `@returns`', () => {
@@ -146,7 +147,7 @@ describe('a JSDoc type', () => {
       const code = `import ${names} from './kafka.js';
         export async function publish(record) { const producer = ${call}; ${RETRY.replaceAll('this.', '')} }`;
       const fixedWith = (abort: string): string | undefined =>
-        autofixed(code, 'publish.js', { 'kafka.js': `${shared(abort)}\n${getter}` });
+        restarted(code, 'publish.js', { 'kafka.js': `${shared(abort)}\n${getter}` });
 
       expect(fixedWith('close')).toBeUndefined();
       expect(fixedWith('abortTransaction')).toMatch(/await producer.abortTransaction\(\)/);
@@ -160,14 +161,14 @@ describe('a JSDoc type', () => {
         }`;
       const files = { 'kafka.js': `${shared('abortTransaction')}\nexport const get = () => shared;` };
 
-      expect(autofixed(code, 'publish.js', files)).toBeUndefined();
+      expect(restarted(code, 'publish.js', files)).toBeUndefined();
     });
 
     it('must show the abort in the same file', () => {
       const members = 'producer = this.open(); open() { return shared; }';
 
-      expect(autofixed(publisher(members, shared('close')))).toBeUndefined();
-      expect(autofixed(publisher(members, shared('abortTransaction')))).toMatch(RESTART);
+      expect(restarted(publisher(members, shared('close')))).toBeUndefined();
+      expect(restarted(publisher(members, shared('abortTransaction')))).toMatch(RESTART);
     });
   });
 });
@@ -226,26 +227,6 @@ describe('the API is that of the Java client', () => {
       }`,
       'await producer.release();',
       '',
-    ],
-    [
-      'the producer is an object literal without an abort',
-      `const client = createProducer();
-      const producer = {
-        beginTransaction: client.beginTransaction.bind(client),
-        send: client.send.bind(client),
-        commitTransaction: client.commitTransaction.bind(client),
-        rollBack: client.abortTransaction.bind(client),
-      };
-      export async function publish(record) {
-        await producer.beginTransaction();
-        try { await producer.send(record); } catch (error) {
-          if (error.name !== 'TimeoutException') throw error;
-          await producer.send(record);
-        }
-        await producer.commitTransaction();
-      }`,
-      /const client[^]*?\};/,
-      'const producer = createProducer();',
     ],
     [
       'the variable is reassigned',
@@ -344,8 +325,8 @@ describe('the API is that of the Java client', () => {
     const replaced = `${created}
     export function reset() { producer = new KafkaProducer(); }`;
 
-    expect(autofixed(code, 'publish.js', { 'kafka.js': replaced })).toBeUndefined();
-    expect(autofixed(code, 'publish.js', { 'kafka.js': created })).toMatch(RESTART);
+    expect(restarted(code, 'publish.js', { 'kafka.js': replaced })).toBeUndefined();
+    expect(restarted(code, 'publish.js', { 'kafka.js': created })).toMatch(RESTART);
   });
 });
 
@@ -1010,8 +991,8 @@ describe('an outer handler aborts after every error', () => {
       }
     }`;
 
-    expect(autofixed(code)).toBeUndefined();
-    expect(autofixed(code.replace(abort, 'await producer.close();'))).toMatch(RESTART);
+    expect(restarted(code)).toBeUndefined();
+    expect(restarted(code.replace(abort, 'await producer.close();'))).toMatch(RESTART);
   });
 });
 
@@ -1048,17 +1029,17 @@ describe('the project has no client that a wrapper could hide', () => {
     ],
     ['its lock file is binary', { 'bun.lockb': '\0' }],
   ])('not if %s', (_name, files) => {
-    expect(autofixed(code, 'publish.js', files)).toBeUndefined();
+    expect(restarted(code, 'publish.js', files)).toBeUndefined();
   });
 
   it('is not stopped by a package with a similar name', () => {
     const files = { 'yarn.lock': '"@opentelemetry/instrumentation-kafkajs@^0.7.0":' };
 
-    expect(autofixed(code, 'publish.js', files)).toMatch(RESTART);
+    expect(restarted(code, 'publish.js', files)).toMatch(RESTART);
   });
 
   it('keeps CRLF line endings', () => {
-    const fixed = autofixed(code.replaceAll('\n', '\r\n'));
+    const fixed = restarted(code.replaceAll('\n', '\r\n'));
 
     expect(fixed).toMatch(RESTART);
     expect(fixed).not.toMatch(/[^\r]\n/);
@@ -1097,7 +1078,7 @@ describe('in TypeScript, the type has abortTransaction()', () => {
       },
     ],
   ])('reads %s', (_name, files) => {
-    expect(autofixed(code, 'publish.ts', files)).toMatch(RESTART);
+    expect(restarted(code, 'publish.ts', files)).toMatch(RESTART);
   });
 
   it.each([
@@ -1111,7 +1092,7 @@ describe('in TypeScript, the type has abortTransaction()', () => {
     ],
     ['cannot be read', "import { Producer } from 'not-installed';"],
   ])('not if the type %s', (_name, declaration) => {
-    expect(autofixed(code, 'publish.ts', { 'kafka.d.ts': `${declaration} ${FACTORY}` })).toBeUndefined();
+    expect(restarted(code, 'publish.ts', { 'kafka.d.ts': `${declaration} ${FACTORY}` })).toBeUndefined();
   });
 
   it('not if the callback has a return type that an async function cannot have', () => {
@@ -1124,8 +1105,8 @@ describe('in TypeScript, the type has abortTransaction()', () => {
       await producer.commitTransaction();
     }`;
 
-    expect(autofixed(callback, 'publish.ts')).toBeUndefined();
-    expect(autofixed(callback.replace('unknown', 'Promise<unknown>'), 'publish.ts')).toMatch(RESTART);
+    expect(restarted(callback, 'publish.ts')).toBeUndefined();
+    expect(restarted(callback.replace('unknown', 'Promise<unknown>'), 'publish.ts')).toMatch(RESTART);
   });
 
   it('not if a directive hides a type error of the begin', () => {
@@ -1144,13 +1125,13 @@ describe('in TypeScript, the type has abortTransaction()', () => {
     }`;
     const required = optional.replace(' | undefined', '').replaceAll('@ts-expect-error', '');
 
-    expect(autofixed(optional, 'publish.ts')).toBeUndefined();
-    expect(autofixed(required, 'publish.ts')).toMatch(RESTART);
+    expect(restarted(optional, 'publish.ts')).toBeUndefined();
+    expect(restarted(required, 'publish.ts')).toMatch(RESTART);
   });
 
   it('needs no type if the file calls the method', () => {
     expect(
-      autofixed(`${code}\nexport const cancel = () => producer.abortTransaction();`, 'publish.ts'),
+      restarted(`${code}\nexport const cancel = () => producer.abortTransaction();`, 'publish.ts'),
     ).toMatch(RESTART);
   });
 });

@@ -24,7 +24,8 @@ function tierOf({ fix, suggestions: [suggestion] }: Report): string {
 }
 
 async function reportsOn({ code, language }: Omit<Block, 'line'>): Promise<readonly Report[]> {
-  return (await checked(project({ [`example.${language}`]: code }))).reports;
+  const files = { [`example.${language}`]: code, 'node_modules/wrapper/package.json': '{}' };
+  return (await checked(project(files))).reports;
 }
 
 async function tiersOf(example: Omit<Block, 'line'>, ruleNames: readonly string[]): Promise<string[]> {
@@ -188,7 +189,7 @@ describe('docs/reference/fixes.md', () => {
     "Java client's API": {
       setUp: "import { KafkaProducer } from 'wrapper'; const producer = new KafkaProducer();",
       begin: 'await producer.beginTransaction()',
-      send: 'producer.send(record)',
+      send: "producer.send({ topic: 'orders', value: record })",
       commit: 'producer.commitTransaction()',
       abort: 'producer.abortTransaction()',
       close: 'producer.close()',

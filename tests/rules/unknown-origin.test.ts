@@ -136,10 +136,12 @@ consumer.run({ eachMessage: handle });`;
 `);
 
     expect(offersOf(program('await producer.send(record);'), RETRY)).toEqual({
-      fix: program(`await producer.abortTransaction();
+      fix: undefined, // other files may use an imported producer
+      suggestions: [
+        program(`await producer.abortTransaction();
     await producer.beginTransaction();
     await producer.send(record);`),
-      suggestions: [],
+      ],
     });
   });
 

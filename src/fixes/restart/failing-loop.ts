@@ -11,7 +11,6 @@
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump, isProcessExit } from '../../support/syntax/exits.js';
-import { nodesIn } from '../../support/syntax/walk.js';
 import { operationsIn } from '../calls.js';
 import { globalPathOf } from '../../support/syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
@@ -211,14 +210,8 @@ class FailingLoop {
  * Undefined unless every path from there reaches the send or throws, and the last attempt throws.
  */
 export function restartPointsOf(context: FixContext, retry: RetryLoop): TSESTree.Node[] | undefined {
-  const { sourceCode, finding } = context;
+  const { finding } = context;
   const { block } = retry.handler.parent;
-  // In `await send(); isSent = true; await save();`, a failure of `save()` would abort and end the loop.
-  const awaitsMore = nodesIn(sourceCode, block).some(
-    (node) => node.type === T.AwaitExpression && node.range[0] > finding.call.range[1],
-  );
-  if (awaitsMore) return undefined;
-
   const alwaysSends = block.body.some(
     (statement) =>
       contains(statement, finding.call) &&

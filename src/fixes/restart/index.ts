@@ -12,14 +12,28 @@
  * of it. They do not ask how callers handle a rejection, because a call that succeeded still succeeds.
  */
 import { categoryOf, RETRIABLE_CATEGORIES, type Category } from '../../taxonomy/index.js';
+import { isAwaited } from '../../support/syntax/usage.js';
+import {
+  DELAYS_SEND,
+  HAS_STRAY_CALL,
+  MAY_BE_ITERATOR,
+  OWN_PRODUCER,
+  SAFE,
+  SHARES_PRODUCER,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
 import type { FixContext, Unnamed } from '../candidate.js';
+import { onlyLogsAfterSend } from './after-send.js';
 import { restartEdits } from './edits.js';
-import { hasJavaApi } from './java-api.js';
+import { hasJavaApi, implementsBegin } from './java-api.js';
 import { lastFailureRejects } from './last-failure.js';
 import { holdsOnlyThisSend } from './only-send.js';
-import { safetyForOtherCode } from './other-files.js';
-import { retryOf } from './retry.js';
+import { allCallsOn } from './producer-calls.js';
+import { retryOf, type Retry } from './retry.js';
 import { sendsSameRecords } from './same-records.js';
+import { sendsSingleRecord } from './single-record.js';
+import { hasStrayCall } from './stray-calls.js';
 
 const CURABLE: readonly Category[] = [...RETRIABLE_CATEGORIES, 'producer-abortable'];
 
@@ -41,15 +55,27 @@ const CONDITIONS = [
   hasJavaApi,
 ];
 
-/** The restart for a resend, if it meets every condition. Other files may make it a suggestion. */
+/** A restart is automatic only if this file shows all the code that can reach its producer. */
+function safetyForProducer(context: FixContext, { producer, begin }: Retry): Applicability {
+  if (implementsBegin(context.sourceCode)) return OWN_PRODUCER;
+  // An added `await` delays the send past a caller's next step, as in `publish(buffer); buffer.length = 0`.
+  if (!isAwaited(begin)) return DELAYS_SEND;
+  const calls = allCallsOn(context, producer);
+  if (!calls) return SHARES_PRODUCER;
+  return hasStrayCall(context, calls) ? HAS_STRAY_CALL : SAFE;
+}
+
+/** The restart for a resend, if it meets every condition. */
 export function withRestart(given: FixContext): Unnamed[] {
   // The fix neither deletes nor skips a call, so a logger may be recognised by its name.
   const context = { ...given, mayGuess: () => true };
   const retry = retryOf(context);
   if (!retry || !CONDITIONS.every((holds) => holds(context, retry))) return [];
+  // Here a wrong guess could lose the record, so a guess makes the restart a suggestion.
+  if (!onlyLogsAfterSend(given, retry)) return [];
+
   const change = restartEdits(context.sourceCode, retry);
-  const applicability = safetyForOtherCode(context, retry);
-  return change && applicability.tier !== 'none'
-    ? [{ change, applicability, autofix: { is: 'restart' } }]
-    : [];
+  const forRecord = sendsSingleRecord(context, retry.send) ? SAFE : MAY_BE_ITERATOR;
+  const applicability = weakest(safetyForProducer(context, retry), forRecord);
+  return change ? [{ change, applicability, autofix: { is: 'restart' } }] : [];
 }

@@ -2,12 +2,19 @@
  * A restart calls two methods of the producer, so the producer must have them, with the Java client's
  * meaning.
  */
-import { BOUNDARIES, isRenamedAbort, JAVA_ABORT, JAVA_METHODS } from '../../clients/java-methods.js';
+import {
+  BOUNDARIES,
+  isRenamedAbort,
+  JAVA_ABORT,
+  JAVA_BEGIN,
+  JAVA_METHODS,
+} from '../../clients/java-methods.js';
 import { enclosingClass } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';
-import { calledMethod, memberName, staticName } from '../../support/syntax/static-name.js';
+import { calledMethod, lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
 import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
+import { isWritten } from '../../support/syntax/usage.js';
 import { isReassigned, variableNamed, variableOf } from '../../support/syntax/variables.js';
 import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
@@ -40,6 +47,7 @@ export function hasJavaApi(context: FixContext, retry: Retry): boolean {
 
   return (
     !suppressesTypeError(sourceCode, begin) &&
+    !callsRenamedAbort(sourceCode, producer) &&
     isStable(context, producer) &&
     isVisibleAtRestart(sourceCode, retry) &&
     hasAbort(context, retry, calls) &&
@@ -48,12 +56,19 @@ export function hasJavaApi(context: FixContext, retry: Retry): boolean {
 }
 
 /** Whether a call fits the Java API, unlike `release()`, `producer?.send(…)` or `commitTransaction(5000)`. */
-function isJavaCall(call: TSESTree.CallExpression): boolean {
+export function isJavaCall(call: TSESTree.CallExpression): boolean {
   const name = calledMethod(call)?.name ?? '';
   if (!METHODS.includes(name) || isRenamedAbort(name)) return false;
   if (wrapped(call).type === T.ChainExpression) return false;
   return !BOUNDARIES.includes(name) || call.arguments.length === 0;
 }
+
+/** Whether the file has `producer.rollback()`. That may be this producer, without Java's abort. */
+const callsRenamedAbort = (source: Source, producer: TSESTree.Node): boolean =>
+  allNodesOf(source).some(
+    (call) =>
+      isRenamedAbort(calledMethod(call)?.name ?? '') && lastNameOf(receiverOf(call)) === lastNameOf(producer),
+  );
 
 /** Whether one of the producer's calls is `abortTransaction()`, or its type allows that call. */
 function hasAbort(
@@ -111,3 +126,19 @@ function isVisibleAtRestart(source: Source, { producer, handler, points }: Retry
   if (base.type !== T.Identifier) return !isFunction(handler) || handler.type === T.ArrowFunctionExpression;
   return points.every((point) => variableNamed(source, base.name, point) === variableOf(source, base));
 }
+
+/**
+ * Whether a file defines `beginTransaction`, or has that name as a string, as in a list of methods to wrap.
+ * Such a wrapper has the Java client's names, but its abort may be missing, take an argument or disconnect.
+ */
+export const implementsBegin = (source: Source): boolean =>
+  allNodesOf(source).some((node) => {
+    const { parent } = node;
+    if (!parent || staticName(node, false) !== JAVA_BEGIN) return false;
+    if (parent.type === T.MemberExpression) return isWritten(parent);
+    // The members of a type or of a `declare class` only describe a producer.
+    const isDeclared = source
+      .getAncestors(node)
+      .some((ancestor) => 'declare' in ancestor && ancestor.declare);
+    return !isDeclared && !parent.type.startsWith('TS') && parent.parent?.type !== T.ObjectPattern;
+  });

@@ -1,5 +1,4 @@
 /* The abort of a restart must discard nothing but the failed send, because only that send is repeated. */
-import { looksLikeSend } from '../../analysis/name-guesses/senders.js';
 import { JAVA_BEGIN } from '../../clients/java-methods.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -135,7 +134,7 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
     // The analysis may not have run this call, so its names count too.
     const receiver = resolved(sourceCode, receiverOf(call));
     const isSendByName =
-      looksLikeSend(sourceCode.getText(receiver), calledMethod(call)?.name ?? '') &&
+      calledMethod(call)?.name.startsWith('send') === true &&
       [receiver, receiverOf(call)].some((node) => lastNameOf(node) === lastNameOf(producer));
     const operations = analysis.operationsAt(call);
     const sends = operations.has('send') || operations.has('sendOffsets');

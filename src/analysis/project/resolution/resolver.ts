@@ -151,7 +151,11 @@ function findExported(folder: string, subpath: string, scope: ResolutionScope): 
 }
 
 /** The paths that Node.js tries for a request to an installed package. */
-function builtPathsOf(folder: string, subpath: string, { mode }: ResolutionScope): string[] {
+export function builtPathsOf(
+  folder: string,
+  subpath: string,
+  { mode }: Pick<ResolutionScope, 'mode'>,
+): string[] {
   const { exports, main } = manifestIn(folder) ?? {};
   const paths = exports
     ? mappedTargets(folder, 'exports', subpath, ['node', mode])

@@ -1,0 +1,39 @@
+/*
+ * The handler must get no error from after a successful send. In this loop, a timeout of `checkpoint()` would
+ * abort the record, and the loop would end and commit an empty transaction:
+ *
+ *   while (!isSent) { try { await producer.send(record); isSent = true; checkpoint(); } catch (error) { … } }
+ */
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { nodesIn } from '../../support/syntax/walk.js';
+import { functionOf } from '../calls.js';
+import type { FixContext } from '../candidate.js';
+import { doesOnly } from '../effects.js';
+import type { Retry } from './retry.js';
+
+export function onlyLogsAfterSend(context: FixContext, { send, handler }: Retry): boolean {
+  if (handler.type !== T.CatchClause) return true; // `send.catch(handler)`
+  // A node that ends after the send runs after it. That includes `confirm(await producer.send(record))`.
+  return nodesIn(context.sourceCode, handler.parent.block)
+    .filter((node) => node.range[1] > send.range[1])
+    .every((node) => cannotFail(context, send, node));
+}
+
+function cannotFail(context: FixContext, send: TSESTree.Node, node: TSESTree.Node): boolean {
+  switch (node.type) {
+    case T.AwaitExpression:
+      return unwrapped(node.argument) === send;
+    case T.CallExpression:
+    case T.NewExpression: {
+      // A function of the project may throw, even if it has no other effect than a log line.
+      const isOwn = functionOf(context, { source: context.sourceCode, node: node.callee }) !== undefined;
+      return !isOwn && doesOnly(context, node, 'log', 'record');
+    }
+    default:
+      // These run other code without a call, or fail by themselves.
+      return ![T.ThrowStatement, T.YieldExpression, T.TaggedTemplateExpression, T.ForOfStatement].includes(
+        node.type,
+      );
+  }
+}

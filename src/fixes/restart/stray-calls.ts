@@ -1,0 +1,57 @@
+/* Finds a call that can act on the transaction of another function, because its own has begun none. */
+import { BOUNDARIES, JAVA_ABORT, JAVA_BEGIN, JAVA_METHODS } from '../../clients/java-methods.js';
+import { enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { chainEnd, isChainCall } from '../../support/syntax/promise-chain.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { isAwaited } from '../../support/syntax/usage.js';
+import type { FixContext } from '../candidate.js';
+import { statementsBefore } from '../editing/statements.js';
+import { allCallsOf } from './known-calls.js';
+
+const NEEDS_TRANSACTION: readonly string[] = [
+  ...JAVA_METHODS.send,
+  ...JAVA_METHODS.sendOffsets,
+  ...JAVA_METHODS.commit,
+  JAVA_ABORT,
+];
+
+const methodOf = (call: TSESTree.Node): string => calledMethod(call)?.name ?? '';
+
+/** @param calls - Every call on the producer. */
+export function hasStrayCall(context: FixContext, calls: readonly TSESTree.Node[]): boolean {
+  /** The method that a statement such as `await producer.commitTransaction();` calls. */
+  function awaitedMethodOf(statement: TSESTree.Node): string {
+    const value = statement.type === T.ExpressionStatement ? statement.expression : undefined;
+    return value?.type === T.AwaitExpression && calls.includes(value.argument)
+      ? methodOf(value.argument)
+      : '';
+  }
+
+  function followsOwnBegin(node: TSESTree.Node, visited: readonly TSESTree.Node[]): boolean {
+    const fn = enclosingFunction(node);
+    const boundary = statementsBefore(node, fn?.range[0] ?? 0)
+      .map(awaitedMethodOf)
+      .findLast((method) => BOUNDARIES.includes(method));
+    if (boundary !== undefined) return boundary === JAVA_BEGIN;
+    if (!fn || visited.includes(fn)) return false;
+
+    // A helper, as in `await tryAbort()`, or a callback, as in `await send.catch(…)`, runs
+    // where it is awaited.
+    const callers = isChainCall(fn.parent) ? [fn.parent] : (allCallsOf(context, fn) ?? []);
+    return (
+      callers.length > 0 &&
+      callers.every((caller) => isAwaited(chainEnd(caller)) && followsOwnBegin(caller, [...visited, fn]))
+    );
+  }
+
+  // `try { await producer.beginTransaction(); … } catch (error) { if (isAbortable(error)) await abort(); }`
+  // `abortsAfterFailedBegin` has ruled out that the begin's own error leads to this abort.
+  const abortsOwnAttempt = (call: TSESTree.Node): boolean =>
+    methodOf(call) === JAVA_ABORT &&
+    (enclosingCatch(call)?.parent.block.body.map(awaitedMethodOf).includes(JAVA_BEGIN) ?? false);
+
+  return calls
+    .filter((call) => NEEDS_TRANSACTION.includes(methodOf(call)))
+    .some((call) => !followsOwnBegin(call, []) && !abortsOwnAttempt(call));
+}
