@@ -55,6 +55,7 @@ export const CATEGORY_DOCS: Readonly<Record<Category, CategoryDoc>> = {
     title: 'Invalid-Configuration',
     baseException: 'InvalidConfigurationException',
     duty: 'Report the error. No retry succeeds until the configuration is changed.',
-    producerAfter: 'usable, but the same operation fails again',
+    producerAfter:
+      'the same operation fails again; unusable if the cluster or the transactional id is not authorised, or the version is unsupported',
   },
 };

@@ -35,7 +35,7 @@ export const KIP_ROWS = [
     raisedBy: [...ANY_REQUEST, 'close'],
     beforeKip: 'retried if retriable, else abortable',
     comment:
-      'A transactional send that times out surfaces as TransactionAbortableException; sending again after a timeout can duplicate records.',
+      'A send that times out fails with it. Later calls in that transaction get TransactionAbortableException, with it as the cause. Sending again after a timeout can duplicate records.',
   },
   {
     id: 'ConcurrentTransactionsException',

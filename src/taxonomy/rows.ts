@@ -36,13 +36,14 @@ function cellsOf<Value extends string>(cells: PerApi<Value> | null): Readonly<Re
   return typeof cells === 'string' || cells === null ? { producerApi: cells, transactionApi: cells } : cells;
 }
 
-function sourceOf({ category }: RowDefinition, inKip: boolean): string {
+function sourceOf({ category, protocol }: RowDefinition, inKip: boolean): string {
   if (inKip) {
     return 'KIP-1050';
   }
+  const list = protocol ? 'Kafka protocol error table' : "Apache Kafka's Java client";
   return category === 'application-recoverable'
-    ? 'Kafka protocol error table; KIP-1050 default for unknown errors'
-    : 'Kafka protocol error table; category of its superclass in KIP-1050';
+    ? `${list}; KIP-1050 default for unknown errors`
+    : `${list}; category of its superclass in KIP-1050`;
 }
 
 const rowFrom = (definition: RowDefinition & Pick<Row, 'id' | 'extends'>, inKip: boolean): Row => ({

@@ -1,6 +1,7 @@
 /*
- * The errors of Kafka's protocol that KIP-1050 does not list and that a transactional producer may meet, by
- * category and then by code. Each has the category of its superclass, or else is application-recoverable.
+ * The errors of Kafka's protocol and of the Java client that KIP-1050 does not list and that a transactional
+ * producer may meet, by category and then by code. Each has the category of its superclass, or else is
+ * application-recoverable.
  */
 import { ANY_REQUEST, type RowDefinition } from './row-definition.js';
 
@@ -25,6 +26,13 @@ export const UNLISTED_ROWS = [
     protocol: { name: 'THROTTLING_QUOTA_EXCEEDED', code: 89 },
     category: 'producer-retriable',
     raisedBy: ['send'],
+  },
+  {
+    id: 'BufferExhaustedException',
+    extends: 'TimeoutException',
+    category: 'producer-retriable',
+    raisedBy: ['send'],
+    comment: "The Java client's buffer has stayed full for max.block.ms.",
   },
   {
     id: 'LeaderNotAvailableException',
@@ -229,6 +237,13 @@ export const UNLISTED_ROWS = [
     comment: 'Since 4.4.0, Java wraps it in CommitFailedException.',
   },
   {
+    id: 'TransactionAbortedException',
+    extends: 'ApiException',
+    category: 'application-recoverable',
+    raisedBy: [],
+    comment: 'The Java client gives it to the sends that are still pending when the application aborts.',
+  },
+  {
     id: 'UnsupportedSaslMechanismException',
     extends: 'AuthenticationException',
     protocol: { name: 'UNSUPPORTED_SASL_MECHANISM', code: 33 },
@@ -248,5 +263,12 @@ export const UNLISTED_ROWS = [
     protocol: { name: 'SASL_AUTHENTICATION_FAILED', code: 58 },
     category: 'invalid-configuration',
     raisedBy: ANY_REQUEST,
+  },
+  {
+    id: 'SslAuthenticationException',
+    extends: 'AuthenticationException',
+    category: 'invalid-configuration',
+    raisedBy: ANY_REQUEST,
+    comment: "The Java client's TLS handshake has failed.",
   },
 ] as const satisfies readonly RowDefinition[];

@@ -176,7 +176,10 @@ describe('the hierarchy', () => {
   });
 
   it('puts a row under its own name and its superclasses’', () => {
-    expect(rowsUnder('TimeoutException').map(({ id }) => id)).toEqual(['TimeoutException']);
+    expect(rowsUnder('TimeoutException').map(({ id }) => id)).toEqual([
+      'TimeoutException',
+      'BufferExhaustedException',
+    ]);
     expect(rowsUnder('RuntimeException')).toHaveLength(rows.length);
     expect(rowsUnder('AuthorizationException').map(({ id }) => id)).toEqual([
       'ClusterAuthorizationException',
