@@ -102,6 +102,35 @@ describe('the findings are the same if the summary of a call holds', () => {
     }
   });
 
+  it('a new error, to which the test of an earlier one does not apply', () => {
+    const text = `import { isAbortable } from '@shop/kafka';
+      async function put(producer, input) {
+        ${WORK}
+        await producer.beginTransaction();
+        await producer.send(input);
+        await producer.commitTransaction();
+      }
+      export async function run(producer, input, record, options) {
+        let onAbort = () => {};
+        await producer.beginTransaction();
+        try { await producer.send(record); } catch (first) {
+          if (!isAbortable(first)) throw first;
+          onAbort = options.isFirst ? () => console.info('again') : () => console.warn('again');
+          await producer.abortTransaction();
+          await producer.beginTransaction();
+          await producer.send(record);
+        }
+        await producer.commitTransaction();
+        try { await put(producer, input); } catch (second) {
+          if (!isAbortable(second)) throw second;
+          await producer.abortTransaction();
+          onAbort();
+        }
+      }`;
+
+    expect(expectSameFindings('program.js', text)).toEqual([]);
+  });
+
   it('a store that drops the producer on only one of the paths', () => {
     const source = `const make = () => new Kafka({ brokers: [] }).producer({ transactionalId: 't' });
       let current = make();
