@@ -54,7 +54,10 @@ export default defineConfig([
       // What every lint loads is one chunk, apart from the little that `./taxonomy` shares with it.
       codeSplitting: {
         groups: [
-          { name: 'shared', test: /src[\\/](?:taxonomy[\\/]categories|support[\\/]memoize)\.ts$/ },
+          {
+            name: 'shared',
+            test: /src[\\/](?:taxonomy[\\/]categories|clients[\\/]java-methods|support[\\/]memoize)\.ts$/,
+          },
           { name: 'plugin', test: /src[\\/]index\.ts$/ },
         ],
       },

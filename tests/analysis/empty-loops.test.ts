@@ -103,6 +103,7 @@ it.each([
   'if (!rows.length) return; const sorted = _.sortBy(rows, byId); await relay(toRecords(sorted));',
   'if (!rows.length) return; await relay(_.map(rows, toRecord));',
   'if (!rows.length) return; await relay(rows.flatMap(toRecords));',
+  'if (!rows.length) return; await relay(await named(rows)); async function named(list) { return list.map(await namer()); }',
 ])('accepts an empty batch that the importer rules out with `%s`', (body) => {
   expect(rulesWithImporter(body)).toEqual([]);
 });
@@ -114,6 +115,7 @@ it.each([
   'if (rows.length === 0) return; await relay(rows.filter(isValid));',
   'if (rows.length === 0) return; await relay(_.filter(rows, isValid));',
   'if (rows.length === 0) return; await relay(await pending(rows));',
+  'if (!rows.length) return; await relay(await known(rows)); async function known(list) { return list.filter(await test()); }',
   'const urgent = urgentIn(rows); if (urgent.length > 0) await relay(restOf(rows));',
   'await relay([...rows]);',
   'await relay(rows); if (late.length > 0) await relay(late);',

@@ -12,6 +12,23 @@ async function countsIn(files: Record<string, string>, ...args: string[]): Promi
   return coverage.map(({ file, transactions }) => `${file} ${transactions}`);
 }
 
+it("names the Java client's API in the summary, and beside the unknown client in the JSON", async () => {
+  const folder = project({
+    'bus.js': `export async function publish(producer, record) {
+      await producer.beginTransaction();
+      await producer.send(record);
+      await producer.commitTransaction();
+    }`,
+  });
+
+  expect((await invoked(['check'], folder)).out).toContain(
+    "in 1 of 1 source file, with the Java client's API.",
+  );
+  expect((await checked(folder)).coverage).toEqual([
+    { file: 'bus.js', client: 'unknown', api: 'kip-1050', transactions: 1 },
+  ]);
+});
+
 describe('the count of transactions', () => {
   it('has a begin with two callers once, in its own file', async () => {
     expect(await countsIn(CALLED)).toEqual(['a.js 0', 'b.js 0', 'publish.js 1']);

@@ -29,6 +29,8 @@ it.each([
   'restartKafkaProducer',
   'resetProducer',
   'resetProducerAndMetrics',
+  'resetProducerByTopic',
+  'resetProducerUsingToken',
   'resetMetricsAndProducer',
   'restartAppThenLog',
   'reportAndShutdown',

@@ -43,21 +43,32 @@ describe('a status of a client with the Java API', () => {
   const inRoute = (answer: string): string =>
     `express().post('/', async (req, res) => { if (!(await publish(req.body))) { ${answer} } res.end(); });`;
 
+  const REUSED = 'no-defunct-producer-reuse';
+
   it.each([
-    inRoute('return res.sendStatus(503);'),
-    inRoute("throw new Error('unavailable');"),
-    'export async function create(req, res) { res.sendStatus((await publish(req.body)) ? 201 : 503); }',
-    'export async function POST(request) { return new Response(null, { status: (await publish(request)) ? 201 : 503 }); }',
-  ])('is no recovery in `%s`', (caller) => {
-    expect(rulesIn(withCaller('', caller))).toEqual([KEPT]);
-    expect(rulesIn(withCaller(LISTING, caller))).toEqual([SWALLOWED]);
+    [inRoute('return res.sendStatus(503);'), REUSED],
+    [inRoute("throw new Error('unavailable');"), REUSED],
+    [
+      'export async function create(req, res) { res.sendStatus((await publish(req.body)) ? 201 : 503); }',
+      KEPT,
+    ],
+    [
+      'export async function POST(request) { return new Response(null, { status: (await publish(request)) ? 201 : 503 }); }',
+      REUSED,
+    ],
+  ])('is no recovery in `%s`', (caller, rule) => {
+    expect(rulesIn(withCaller('', caller))).toEqual([rule]);
+    // Express also goes on after the error that the handler rethrows.
+    expect(rulesIn(withCaller(LISTING, caller))).toEqual(
+      caller.startsWith('express') ? [SWALLOWED, REUSED] : [SWALLOWED],
+    );
   });
 
-  it.each(['', LISTING])('gets the warning if a route stores it in its context, after `%s`', (handler) => {
+  it.each(['', LISTING])('is no recovery if a route stores it in its context, after `%s`', (handler) => {
     const route =
       'new Koa().use(async (ctx) => { ctx.status = (await publish(ctx.request.body)) ? 201 : 503; });';
 
-    expect(rulesIn(withCaller(handler, route))).toEqual([KEPT]);
+    expect(rulesIn(withCaller(handler, route))).toEqual([REUSED]);
   });
 
   it('is one if the route exits because of it', () => {

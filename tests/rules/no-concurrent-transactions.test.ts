@@ -59,6 +59,9 @@ new RuleTester().run('no-concurrent-transactions', noConcurrentTransactions, {
     'runs in a mutex': `import { Mutex } from 'async-mutex'; const mutex = new Mutex(); ${route('await mutex.runExclusive(() => publish(request.body));')}`,
     'acquires a lock': `import { Mutex } from 'async-mutex'; const mutex = new Mutex(); ${route('const release = await mutex.acquire(); try { await publish(request.body); } finally { release(); }')}`,
     'runs in a queue': `import PQueue from 'p-queue'; const queue = new PQueue({ concurrency: 1 }); ${exported('await Promise.all(records.map((record) => queue.add(() => publish(record))));')}`,
+    'waits for a lock in each callback': exported(
+      'await Promise.all(records.map(async (record) => { await acquire(); await publish(record); }));',
+    ),
     'chains on the previous promise': `let last = Promise.resolve(); ${route('const result = last.then(() => publish(request.body)); last = result.catch(() => {}); await result;')}`,
     'has a busy flag': `let busy = false; ${route('if (busy) return; busy = true; try { await publish(request.body); } finally { busy = false; }')}`,
     'runs in an unknown wrapper': `import { serially } from 'scheduling'; ${route('await serially(() => publish(request.body));')}`,
@@ -87,6 +90,12 @@ new RuleTester().run('no-concurrent-transactions', noConcurrentTransactions, {
     reported(
       'an async forEach',
       PUBLISHERS.kafkajs + exported('records.forEach(async (record) => { await publish(record); });'),
+      'calls',
+    ),
+    reported(
+      'an async map after a query, which all of its calls have passed',
+      PUBLISHERS.kafkajs +
+        exported('const rows = await records.load(); await Promise.all(rows.map((row) => publish(row)));'),
       'calls',
     ),
     reported(
@@ -195,4 +204,15 @@ new Worker('orders', (job) => publish(job.data), { concurrency: 2 });`,
       ],
     },
   ],
+});
+
+it.each([
+  ['await producer.send(request.body); await producer.commitTransaction();', ['no-concurrent-transactions']],
+  ['producer.send(await load()); producer.commitTransaction();', ['no-concurrent-transactions']],
+  ['producer.send(request.body); producer.commitTransaction();', []],
+])("judges a route on the Java client's API by whether it awaits in `%s`", (work, rules) => {
+  const code = `import { producer } from '@shop/bus';
+    ${route(`try { producer.beginTransaction(); ${work} } catch { process.exit(1); }`)}`;
+
+  expect(new TestProject({ 'app.js': code }).lint('app.js')).toEqual(rules);
 });

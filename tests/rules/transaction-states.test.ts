@@ -283,7 +283,7 @@ export async function publish(record) {
 });
 
 // knownMiss: it cannot be told whether an unknown `poll()` replaces the aborted records, or adds to them.
-it("accepts KIP-1050's poll loop, with or without a rewind", () => {
+it("accepts KIP-1050's poll loop only with a rewind", () => {
   const loop = (rewind: string): string => `export async function copy(consumer, producer) {
   while (true) {
     const records = await consumer.poll(500);
@@ -300,7 +300,7 @@ it("accepts KIP-1050's poll loop, with or without a rewind", () => {
   }
 }`;
 
-  expect(lint(loop(''), 'copy.js')).toEqual([]);
+  expect(lint(loop(''), 'copy.js')).toMatchObject([{ rule: 'require-rewind-after-abort' }]);
   expect(lint(`import { reset } from '@acme/kafka';\n${loop('await reset(consumer);')}`, 'copy.js')).toEqual(
     [],
   );

@@ -24,7 +24,7 @@ export interface Session {
   readonly payloads: readonly Term[];
   /** An operation that has lost a race against a timer, and is still pending. */
   readonly raceLoser?: OperationCall | undefined;
-  /** Unknown code has received the handle and may have ended the transaction. */
+  /** Unknown code has received the handle and may have ended the transaction, or undone a close. */
   readonly isEscaped: boolean;
   /** A test such as `if (--remaining === 0)` could not be decided, so this path may be infeasible. */
   readonly doubt: Doubt | undefined;
@@ -57,10 +57,12 @@ export const isActive = ({ phase, isClosed }: Session): boolean =>
 
 export const hasEnded = ({ phase }: Session): boolean => phase === 'committed' || phase === 'aborted';
 
+export const isUninitialised = ({ setup }: Session): boolean => setup === 'new' || setup === 'connected';
+
 /** The parts of a session in which two states must agree to be joined. */
 export function sessionKey(session: Session): string {
   if (session.isClosed) {
-    return `${session.producer.id} closed${session.phase === 'committed' ? ' committed' : ''};`;
+    return `${session.producer.id} closed ${Number(session.phase === 'committed')} ${Number(session.isEscaped)};`;
   }
   const raceLoser = session.raceLoser
     ? `${session.raceLoser.site.id}/${session.raceLoser.payload?.id ?? ''}`

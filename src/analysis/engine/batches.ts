@@ -86,6 +86,24 @@ export function batchOf(node: Node, keys: readonly string[] = [], depth = 0): Ba
 }
 
 /**
+ * Whether a call is of a function of the same file that returns an element for each one of its first
+ * argument:
+ * `async function addCustomers(rows) { …; return rows.map(withCustomer); }`.
+ */
+function keepsFirstArgument({ code, module }: Node): boolean {
+  const name = code.op === 'call' ? calleeNameOf(code) : undefined;
+  const [fn, other] = module.functions.filter((candidate) => candidate.name === name);
+  if (!fn || other) return false;
+
+  const results = nodesOf(fn, module).flatMap((node) =>
+    node.code.op === 'return' ? [...node.sources.values()] : [],
+  );
+  const isFirstParameter = ({ root, keys }: Batch): boolean =>
+    keys.length === 0 && 'name' in root && root.name === fn.parameterNames[0];
+  return results.length > 0 && results.every((result) => isFirstParameter(batchOf(result)));
+}
+
+/**
  * The lists that a batch was converted from: `rows` for `toRecords(rows)` and `rows.flatMap(split)`. Such a
  * call could return an empty list, but a caller that tests `rows` is taken to know that it does not.
  * `filter()` and an awaited query, such as `await findPending(tenants)`, are no conversions.
@@ -93,7 +111,7 @@ export function batchOf(node: Node, keys: readonly string[] = [], depth = 0): Ba
 export function convertedBatchesOf({ root, keys }: Batch): Batch[] {
   if (!('code' in root) || root.code.op !== 'call' || keys.length > 0) return [];
   const { code, sources } = root;
-  if (code.isAwaited || calleeNameOf(code) === 'filter') return [];
+  if (calleeNameOf(code) === 'filter' || (code.isAwaited && !keepsFirstArgument(root))) return [];
 
   const input = sources.get(calleeNameOf(code) === 'flatMap' ? code.receiver : code.args[0]?.value);
   if (!input) return [];

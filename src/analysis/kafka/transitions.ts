@@ -4,6 +4,7 @@
  * and in addition the failure of the abort that cleans up after it.
  */
 import { profileOf } from '../../clients/index.js';
+import { MAY_END } from '../../clients/java-methods.js';
 import { joinPayloads, newError } from '../domain/errors.js';
 import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -60,14 +61,17 @@ const openedSession = (session: Session, handle: Value, begin: Site): Session =>
 });
 
 function nextSession(
-  { operation, session, site, payload, method }: OperationEvent,
+  { operation, session, site, payload, method, client }: OperationEvent,
   result: 'success' | 'failure',
   handle: Value,
 ): Session {
   if (operation === 'close') {
-    return { ...session, isClosed: true, renewal: method.role === 'discard' ? 'due' : undefined };
+    const renewal = method.role === 'discard' ? 'due' : undefined;
+    return { ...session, isClosed: true, isEscaped: false, renewal };
   }
   if (operation === 'init') {
+    // Java's client cannot be initialised after a close, but a wrapper may then open another one.
+    if (session.isClosed && profileOf(client).isJavaPort) return { ...session, isEscaped: true };
     return { ...session, setup: session.setup && result === 'success' ? 'initialised' : undefined };
   }
   if (operation === 'begin') return result === 'success' ? openedSession(session, handle, site) : session;
@@ -79,6 +83,17 @@ function nextSession(
   return operation === 'send' && payload
     ? { ...session, payloads: joinPayloads(session.payloads, [payload]) }
     : session;
+}
+
+/**
+ * Notes the call of a method that Java's client lacks. `connect()` may initialise a new producer or open a
+ * closed one again, and `endTransaction()` may end the transaction.
+ */
+export function noteWrapperMethod(state: State, producer: Value, name: string): void {
+  const session = state.sessionOf(producer);
+  if (!session) return;
+  const isEscaped = session.isEscaped || session.isClosed || MAY_END.test(name);
+  state.putSession({ ...session, isEscaped, setup: undefined });
 }
 
 function fail(values: Values, event: OperationEvent, state: State, bit: number): Outcome {

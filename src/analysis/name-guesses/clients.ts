@@ -15,6 +15,14 @@ export const looksLikeProducerCreation = (callee: string, isNew: boolean): boole
   /producer\d*$/i.test(callee) && (isNew || /^(?:create|make|new|build)/.test(callee));
 
 /**
+ * `createClient()` and `kafka.producer()` make a new object, and `getProducer()` may return a shared one.
+ * This can add or remove reports: such a producer is followed, and closing any other such object is no
+ * recovery.
+ */
+export const looksLikeFactory = (name: string): boolean =>
+  /^(?:create|make|new|build|open|connect)|^(?:transactional)?producer$/i.test(name);
+
+/**
  * A `JmsProducer` and a `SqlConnection` are not Kafka's, but a `mysqlProducer` may be. This can remove
  * reports.
  */

@@ -84,6 +84,8 @@ export interface FileCoverage {
   readonly file: string;
   /** The package's name, or `unknown` for a producer that was recognised by its methods. */
   readonly client: string;
+  /** Set if such a producer has the Java client's API. */
+  readonly api?: 'kip-1050';
   /** Zero if the file only takes part in transactions that are counted for another. */
   readonly transactions: number;
 }

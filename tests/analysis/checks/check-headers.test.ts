@@ -45,6 +45,16 @@ const CONTEXTS: Readonly<Record<string, (code: string) => string>> = {
 await consumer.run({ async eachMessage({ message }) { const nextOffsets = ${NEXT_OFFSETS}; ${begun(code)} } });`,
   'in eachBatch': (code) => `${CONNECTED}
 await consumer.run({ async eachBatch({ batch, isRunning, uncommittedOffsets }) { ${begun(code)} } });`,
+  'in a poll loop': (code) => `export async function run(consumer, producer) {
+  const isAbortable = (error) => error.name === 'TransactionAbortableException';
+  async function transactBatch(records) {
+    producer.beginTransaction();
+    for (const record of records) await producer.send(record);
+    await producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+    await producer.commitTransaction();
+  }
+  for (;;) { const records = await consumer.poll(100); ${code} }
+}`,
   'with the runner': (code) => `${KAFKA}
 import { createTransactionRunner } from './runner.js';
 const runnerWithId = (transactionalId) => createTransactionRunner(() => kafka.producer({ ...settings, transactionalId }));

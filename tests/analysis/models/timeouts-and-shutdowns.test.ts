@@ -218,6 +218,17 @@ describe('p-queue', () => {
   });
 
   it.each([
+    ['7.3.0', [FLOATING]],
+    ['7.3.3', []],
+    ['^7.0.0', []],
+  ])("%s: judges a task that tries to lift the queue's timeout", (release, rules) => {
+    const code = publisher(`${IMPORT} const queue = ${TIMED_QUEUE};`, sendWith('{ timeout: undefined }'));
+
+    expect(lint(code, { 'p-queue': release })).toEqual(rules);
+  });
+
+  it.each([
+    ["new PQueue({ concurrency: 1, timeout: typeof isDebug === 'boolean' ? Infinity : 50 })", true],
     ['new PQueue({ concurrency: 1 })', false],
     ['new PQueue({ concurrency: 1, timeout: 50 })', true],
     ['new PQueue({ concurrency: 1 }); queue.timeout = 50', true],

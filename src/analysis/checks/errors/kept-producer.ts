@@ -12,12 +12,12 @@
  */
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
+import { creationSiteOf, type Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit } from '../../engine/interpreter.js';
 import { lastingVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
-import { certainOrigins, creationSiteOf, reportError, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
 import { swallowingHandlerOf, producerKeyOf } from '../queries/places.js';
 

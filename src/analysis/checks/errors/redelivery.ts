@@ -17,12 +17,13 @@
  */
 import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
+import { creationSiteOf } from '../../domain/values.js';
 import type { Entry } from '../../engine/interpreter.js';
 import { isRedelivering } from '../../kafka/consumers.js';
 import { consumerWithoutRetries } from '../../kafka/crashes.js';
 import { retriableVariants } from '../../kafka/effects.js';
 import { isInRunner } from '../../kafka/runner.js';
-import { certainOrigins, creationSiteOf, reportError, type Check } from '../check.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
 import { silenceReasonAt } from '../silence-reason.js';
 import { useOfClientMember } from '../queries/client-members.js';
 import type { Fate } from '../queries/fates/fate.js';

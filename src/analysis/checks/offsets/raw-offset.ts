@@ -11,8 +11,19 @@
  */
 import { profileOf, typeOf } from '../../../clients/index.js';
 import type { State } from '../../domain/state.js';
-import { fieldNameOf, nameIn, shapeOf, type Term, type Value, type Values } from '../../domain/values.js';
+import {
+  fieldNameOf,
+  nameIn,
+  ownersOf,
+  shapeOf,
+  untyped,
+  type Term,
+  type Value,
+} from '../../domain/values.js';
+import { isPolledBatch } from '../../engine/calls/polled-consumers.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
+import { classNameOf } from '../../kafka/evaluation.js';
 import { about, type Check } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
 
@@ -47,8 +58,8 @@ const isField = (value: Value | undefined, name: string): boolean =>
  * (`message`, `messages`), or because the code reads their `key` or `value`.
  */
 class ConsumedRecords {
-  /** Without `values`, a read of `key` or `value` does not identify a record. */
-  constructor(private readonly values?: Values) {}
+  /** Without `interpreter`, neither a poll nor a read of `key` or `value` identifies a record. */
+  constructor(private readonly interpreter?: Interpreter) {}
 
   isList(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
@@ -58,13 +69,21 @@ class ConsumedRecords {
     if ((value.op === 'part' || value.op === 'typed') && this.isList(value.args[0])) return true;
 
     // The code loops over the list, and reads the `key` or `value` of its elements.
-    const item = this.values?.term('element', [value], { isFresh: true });
+    const item = this.interpreter?.values.term('element', [value], { isFresh: true });
     return item !== undefined && this.#hasContent(item);
+  }
+
+  /** `await consumer.poll(timeout)`, or its `records(partition)`. Its `nextOffsets()` are no records. */
+  #isPolledList(list: Value | undefined): boolean {
+    const { interpreter } = this;
+    return interpreter !== undefined && list !== undefined && isPolledBatch(interpreter, list);
   }
 
   #hasContent(value: Value): boolean {
     // If the value has a declared type, that decides, and its fields are no evidence.
-    return !shapeOf(value) && ['value', 'key'].some((name) => this.values?.isFieldRead(value, name));
+    return (
+      !shapeOf(value) && ['value', 'key'].some((name) => this.interpreter?.values.isFieldRead(value, name))
+    );
   }
 
   isRecord(value: Value | undefined): boolean {
@@ -74,6 +93,7 @@ class ConsumedRecords {
     }
     if (value?.kind !== 'term') return false;
     if (this.#hasContent(value) || (value.op === 'typed' && this.isRecord(value.args[0]))) return true;
+    if (isListItem(value) && this.#isPolledList(value.args[0])) return true;
     return isListItem(value) ? this.isList(value.args[0]) : isField(value, 'message');
   }
 
@@ -94,6 +114,8 @@ class ConsumedRecords {
       const [callee] = args;
       // `batch.lastOffset()`
       if (isField(callee, 'lastOffset')) return true;
+      // `record.offset()`, as Java has it
+      if (isField(callee, 'offset')) return this.isOffset(callee, asText);
       // The fresh result of an unknown call, such as `lastOffset()`, is a `call` term around the call itself.
       return callee?.kind === 'term' && callee.op === 'call' && this.isOffset(callee, asText);
     }
@@ -104,12 +126,20 @@ class ConsumedRecords {
   isAppended(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
     if (value.op === '+') {
-      // `true` asks for an offset that is still a string. Without `values`, a `key` or `value` is no
+      // `true` asks for an offset that is still a string. Without `interpreter`, a `key` or `value` is no
       // evidence.
       return new ConsumedRecords().isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
     }
     return (isConversion(value) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg));
   }
+}
+
+/** The first argument of Java's `new OffsetAndMetadata(offset)`, if the class is unknown code. */
+function offsetGivenTo(value: Value): Value | undefined {
+  // A new object is a term with a site, around the call itself.
+  const [, construction, constructor] = ownersOf(untyped(value));
+  if (construction?.kind !== 'term' || construction.op !== 'new') return undefined;
+  return classNameOf(constructor)?.endsWith('OffsetAndMetadata') ? construction.args[1] : undefined;
 }
 
 /** The `offset` fields of the objects in an argument, and the unknown values in it. */
@@ -118,6 +148,8 @@ function positionsIn(
   value: Value,
   depth = 5,
 ): { value: Value; at?: Location | undefined; isOffsetField: boolean }[] {
+  const wrapped = offsetGivenTo(value);
+  if (wrapped) return [{ value: wrapped, isOffsetField: true }];
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
   if (!object) return [{ value, isOffsetField: false }];
   const offset = object.fields.get('offset');
@@ -131,7 +163,7 @@ export const rawOffset: Check = ({ interpreter, report }) => ({
     // The method takes the record or the consumer, and works out the offset itself.
     if (method.record === 'taken' || method.takes?.[0]?.is === 'consumer') return;
 
-    const consumed = new ConsumedRecords(interpreter.values);
+    const consumed = new ConsumedRecords(interpreter);
     const isText = profileOf(client).behaviour.offsets === 'string';
     const detailOf = (value: Value, isOffsetField: boolean): DetailOf<'raw-offset'> | undefined => {
       if (!isOffsetField) return consumed.isRecord(value) || consumed.isList(value) ? 'record' : undefined;

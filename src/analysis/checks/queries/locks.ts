@@ -22,6 +22,7 @@ import type { TermOperator } from '../../domain/term-operators.js';
 import {
   Flag,
   hasFlag,
+  isCreatedJavaProducer,
   libraryNameOf,
   ownersOf,
   shapeOf,
@@ -55,7 +56,7 @@ const NON_PROMISE_OPERATORS: ReadonlySet<TermOperator> = new Set([
 
 /** Whether awaiting a value may wait for a lock. */
 function isUnknownWait(state: State, value: Value): boolean {
-  if (isRequestBody(value)) return false;
+  if (isRequestBody(value) || isCreatedJavaProducer(value)) return false;
   // An unknown promise may be a lock. A library's is left to `libraryLockOf`, which looks for the release.
   if (value.kind === 'term') {
     return (
@@ -133,6 +134,8 @@ export class Locks {
 
   /** The first possible lock that each entry point, or its middleware, passes. */
   readonly #firstLocks = new Map<Entry | undefined, SilenceReason | undefined>();
+  /** All the possible locks that some path passes. */
+  readonly #sites = new Set<Site>();
   readonly #helpers: SkippedHelpers;
 
   constructor(private readonly interpreter: Interpreter) {
@@ -143,6 +146,7 @@ export class Locks {
 
   #noteLock(state: State, site: Site, reason: 'lock' | 'lock-name' = 'lock'): void {
     state.marks |= MAY_HOLD_LOCK;
+    this.#sites.add(site);
     if (!this.#firstLocks.has(this.interpreter.entry)) {
       this.#firstLocks.set(this.interpreter.entry, silenceReasonAt(site, reason));
     }
@@ -228,6 +232,14 @@ export class Locks {
     }
     const libraryCall = site.chain.find(({ at }) => isLibraryModel(at));
     return silenceReasonAt(libraryCall, 'lock');
+  }
+
+  /**
+   * Whether a possible lock lies inside a call, on the way to a begin. Final once all entry points have run.
+   */
+  hasLockInside(call: Site, begin: Site): boolean {
+    const libraryCalls = begin.chain.filter(({ at }) => isLibraryModel(at));
+    return [...this.#sites, ...libraryCalls].some((lock) => isWithin(lock, call));
   }
 
   /** A function of the project that an entry point has awaited so far, and that may be a lock. */

@@ -9,6 +9,7 @@
  * Accepted:
  *   await kafka.producer({ ...settings, transactionalId: `orders-${process.env.POD_NAME}` }).transaction();
  */
+import { isUnidentified } from '../../../clients/derived-facts.js';
 import { profileOf, profiles } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -272,6 +273,7 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
 
   return {
     created(creation) {
+      if (isUnidentified(creation.client)) return; // a wrapper may add settings, or have other names for them
       const entry = createdProducers.get(creation.created) ?? {
         creation,
         facts: creation.state.facts,

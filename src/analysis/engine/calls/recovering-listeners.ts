@@ -8,7 +8,7 @@
  * An RxJS subject counts as an event that is named after its variable or field.
  */
 import { cachedIn, oncePer } from '../../../support/memoize.js';
-import { looksLikeProducer } from '../../name-guesses/clients.js';
+import { looksLikeFactory, looksLikeProducer } from '../../name-guesses/clients.js';
 import { looksLikeRecovery, looksLikeRenewal } from '../../name-guesses/recovery.js';
 import { contains, type Site } from '../../domain/sites.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
@@ -23,6 +23,7 @@ import { mentions } from '../../project/scan.js';
 import { importedFiles } from '../../project/source-files.js';
 import { isTestFile } from '../../project/test-files.js';
 import type { AnalysisScope } from '../../selection/scope.js';
+import { onlyValueOf } from '../batches.js';
 import type { Interpreter } from '../interpreter.js';
 import { eventAtPath, eventInArgument, matchesPattern, type EventName } from './event-names.js';
 import { functionsNamed, isEndOfStream, nodesReachedFrom, type Code } from './mentioned-code.js';
@@ -34,11 +35,24 @@ type LintedFile = AnalysisScope & { readonly file: string };
 const isRecoveringName = (name: string): boolean =>
   looksLikeRecovery(name) || STOPPING_METHODS.includes(name) || looksLikeRenewal(name);
 
+/**
+ * Whether a call is on what its own function has just made, as in `const mail = open(); …; mail.close();`.
+ */
+function isOnTemporary({ code, sources, fn }: Node): boolean {
+  const receiver = code.op === 'call' && code.isMethod ? sources.get(code.receiver) : undefined;
+  if (receiver?.code.op !== 'read' || receiver.code.variable.depth !== fn.depth || fn.depth === 0) {
+    return false;
+  }
+  const value = onlyValueOf(receiver.code.variable, receiver);
+  const made = value?.code.op === 'await' ? value.sources.get(value.code.from) : value;
+  return made?.code.op === 'call' && (made.code.form === 'new' || looksLikeFactory(calleeNameOf(made.code)));
+}
+
 /** Whether an instruction exits, stops something, or closes, creates or assigns a producer. */
 function recovers(node: Node): boolean {
   const { code, fn } = node;
   if (isExit(node)) return true;
-  if (code.op === 'call') return isRecoveringName(calleeNameOf(code));
+  if (code.op === 'call') return isRecoveringName(calleeNameOf(code)) && !isOnTemporary(node);
   if (code.op === 'write') return code.variable.depth < fn.depth && looksLikeProducer(code.variable.name);
   return code.op === 'store' && looksLikeProducer(constantKeyOf(code.key) ?? '');
 }

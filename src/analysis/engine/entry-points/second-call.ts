@@ -11,7 +11,7 @@ import { oncePer } from '../../../support/memoize.js';
 import { MAX_OPTIONAL_STEPS, MAX_SECOND_CALLS } from '../../coverage-limits.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { sharedContents } from '../../domain/reachability.js';
-import type { Session } from '../../domain/sessions.js';
+import { isUninitialised, type Session } from '../../domain/sessions.js';
 import { Site } from '../../domain/sites.js';
 import { newMark, State, type Outcome } from '../../domain/state.js';
 import { behaviourOf } from './entry-kinds.js';
@@ -95,6 +95,9 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
   );
   const starts = new Map<string, Start>();
   for (const { state, isThrow } of outcomes) {
+    // `catch { controller.abort(); }` has ended a loop. A call that never happens would seem to reuse its
+    // producer.
+    if (state.marks & STOPPED_BY_FAILURE && state.errors.some(({ loop }) => loop)) continue;
     const isCalledAgain =
       !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
     const certainErrors = isCalledAgain
@@ -132,11 +135,11 @@ function inheritedState(interpreter: Interpreter, { state: before, errors }: Sta
   const state = new State(interpreter.shared);
   state.replaceHeap(new Map(before.heap));
   clearSettledPromises(interpreter, state);
-  // Closed producers stay closed. After an error, those that were never connected stay so. Without an
+  // Closed producers stay closed. After an error, those that are not set up yet stay so. Without an
   // error, the call is made to see whether it reuses an ended transaction, so that one is kept.
   state.sessions = before.sessions.filter(
     (session) =>
-      session.isClosed || (errors.length > 0 ? session.setup === 'new' : isSharedHandleEnded(session)),
+      session.isClosed || (errors.length > 0 ? isUninitialised(session) : isSharedHandleEnded(session)),
   );
   state.recoveryBranches = before.recoveryBranches;
   return state;

@@ -77,17 +77,17 @@ function optionFor(queue, options, name) {
 }
 function timeoutOf(queue, options) {
   const timeout = optionFor(queue, options, 'timeout');
-  if (isUnknown(options) || !isGiven(options) || isOlderThan('p-queue', 7)) return timeout;
-  // Since version 7, a task's options are spread over the queue's, so { timeout: undefined } lifts the timeout.
+  if (isUnknown(options) || !isGiven(options) || isOlderThan('p-queue', '7.3.3')) return timeout;
+  // Since 7.3.3, a task's options are spread over the queue's, so { timeout: undefined } lifts the timeout.
   return asWritten({ timeout, ...options }.timeout);
 }
 function hasDeadline(queue, options) {
   const timeout = timeoutOf(queue, options);
   const isEndless = timeout === Infinity;
   if (!isGiven(timeout) || (!isUnknown(isEndless) && isEndless)) return false;
-  // A timeout of 0 ends at once before version 7. Versions 7 and 8 ignore it, and later ones refuse it.
+  // A timeout of 0 ends at once before 7.3.3. From then on it is ignored, and version 9 refuses it.
   const isZero = timeout === 0;
-  return isUnknown(isZero) || !isZero || isOlderThan('p-queue', 7) === true;
+  return isUnknown(isZero) || !isZero || isOlderThan('p-queue', '7.3.3') === true;
 }
 // Before version 9, a task that times out is fulfilled, unless throwOnTimeout is set.
 function isQuiet(queue, options) {
@@ -99,7 +99,8 @@ function ${RUN_UNTIL_TIMEOUT}(task) {
 }
 async function enqueue(task, options) {
   const isUnlimited = lacks(this, 'concurrency') && lacks(this, 'intervalCap');
-  const mayTimeOut = hasDeadline(this, options);
+  const other = alternativeTo(this);
+  const mayTimeOut = hasDeadline(this, options) || hasDeadline(other, options);
   let result;
   if (isUnlimited || isAboveOne(optionOf(this, 'concurrency'))) {
     result = task({});

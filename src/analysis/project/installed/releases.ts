@@ -44,6 +44,17 @@ export function hasRelease(file: string, name: string, release: string): boolean
 }
 
 /**
+ * Whether a dependency is older than a release, such as `9` or `7.3.3`. Undefined if not even its major
+ * version is known.
+ */
+export function isOlderThan(file: string, name: string, release: string): boolean | undefined {
+  const major = majorReleaseOf(file, name);
+  const wanted = Number.parseInt(release, 10);
+  if (major === undefined) return undefined;
+  return major === wanted && release.includes('.') ? !hasRelease(file, name, release) : major < wanted;
+}
+
+/**
  * Whether a file may run with a release of a package in `range`. A library's users choose any release of its
  * peer dependency.
  */

@@ -1,4 +1,5 @@
 /* What a run records besides its reports, for the notes, the fixes and the callers in other files. */
+import { isUnidentified } from '../../../clients/derived-facts.js';
 import type { ErrorVariant } from '../../../clients/index.js';
 import type { CheckContext } from '../../checks/check.js';
 import type { TestRecord } from '../../checks/errors/error-checks.js';
@@ -61,7 +62,8 @@ export function noteResolution({ resolutions }: Recordings, at: Location, resolu
 
 const recordUnknownSettings = ({ interpreter }: CheckContext, places: Map<Location, Site>): Observer => ({
   created(creation) {
-    const { at, site } = creation;
+    const { at, site, client } = creation;
+    if (isUnidentified(client)) return; // no rule checks its settings
     if (at.file === interpreter.project.linted.file && hasUnknownSettings(interpreter, creation)) {
       places.set(at, site.beside(at));
     }

@@ -50,11 +50,16 @@ function problemsText({
   return `${parts.filter(Boolean).join(', ')}.`;
 }
 
+function clientTextOf({ client, api }: FileCoverage): string {
+  if (api) return "the Java client's API";
+  return client === UNKNOWN_CLIENT ? 'an unidentified client' : client;
+}
+
 function clientsText(coverage: readonly FileCoverage[]): string {
-  const names = coverage.flatMap(({ client, transactions }) => (transactions > 0 ? client : []));
-  const clients = [...new Set(names)].sort().map((client, _, all) => {
-    const name = client === UNKNOWN_CLIENT ? 'an unidentified client' : client;
-    const count = transactionsIn(coverage.filter((share) => share.client === client));
+  const shares = coverage.filter(({ transactions }) => transactions > 0);
+  const names = shares.toSorted((a, b) => a.client.localeCompare(b.client)).map(clientTextOf);
+  const clients = [...new Set(names)].map((name, _, all) => {
+    const count = transactionsIn(shares.filter((share) => clientTextOf(share) === name));
     return all.length === 1 ? name : `${name} (${count})`;
   });
   return new Intl.ListFormat('en-GB').format(clients);

@@ -78,6 +78,14 @@ describe.each([
     },
   );
 
+  it('is reported if the listener closes only what it has made itself', () => {
+    const mailing =
+      'const mail = createTransport(); mail.sendMail({ subject: error.message }); mail.close();';
+
+    expect(rulesWith(reaction, watcher(mailing))).toEqual(OPEN);
+    expect(rulesWith(reaction, watcher('const server = currentServer(); server.close();'))).toEqual([]);
+  });
+
   it('is reported if the listener only logs', () => {
     expect(rulesWith(reaction, watcher('console.error(error);'))).toEqual(OPEN);
   });

@@ -8,7 +8,7 @@ import { withBranch, type RecoveryBranch } from '../../../domain/recovery-branch
 import { reachable } from '../../../domain/reachability.js';
 import type { Site } from '../../../domain/sites.js';
 import { newMark, type State } from '../../../domain/state.js';
-import { Flag, hasFlag, type Value } from '../../../domain/values.js';
+import { Flag, hasFlag, untyped, type Value } from '../../../domain/values.js';
 import { overlap } from '../../../domain/variants.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
 import type { Exit, Interpreter } from '../../../engine/interpreter.js';
@@ -153,7 +153,9 @@ export class ProducerUses {
     }
 
     // A close changes what `producer.closed` or `producer.isConnected()` gives.
-    if (operation === 'close') this.#noteWrite(state, producer);
+    if (operation === 'close') {
+      for (const value of [producer, untyped(producer)]) this.#noteWrite(state, value);
+    }
     if (this.#isSecondCall && isRenewal(event)) state.marks |= IS_RENEWED;
   };
 

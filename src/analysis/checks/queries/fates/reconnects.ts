@@ -10,7 +10,7 @@
 import { profileOf } from '../../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../../domain/sites.js';
-import type { Value } from '../../../domain/values.js';
+import { creationSiteOf, type Value } from '../../../domain/values.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { ClientCall } from '../../../kafka/events.js';
@@ -33,7 +33,7 @@ export class Reconnects {
     if (this.interpreter.entry?.kind !== 'exported') this.#connectsWithKnownCallers.add(site.at);
     if (this.#connectsWithKnownCallers.has(site.at) || !state.isOnSuccessPath) return;
 
-    const creation = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
+    const creation = creationSiteOf(producer);
     const entry = entrySiteOf(site);
     // A producer that the function creates itself is a new one on each call.
     if (creation && entrySiteOf(creation) !== entry) addTo(this.#producers, entry, producer);

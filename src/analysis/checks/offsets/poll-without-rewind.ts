@@ -1,0 +1,161 @@
+/*
+ * Rule: require-rewind-after-abort
+ *
+ * Reports a loop with the Java client's API that aborts a transaction with offsets and polls again, so that
+ * the next commit skips the aborted records. There are many ways to rewind or to keep records, so it reports
+ * only a path that it understands in full: the loop keeps nothing of a batch, and between the failure and the
+ * next poll it only aborts, logs, counts, waits and asks questions.
+ *
+ * Reported, in a poll loop:
+ *   try { await transactBatch(records); }
+ *   catch (error) { if (!isAbortable(error)) throw error; await producer.abortTransaction(); }
+ * Accepted:
+ *   try { await transactBatch(records); }
+ *   catch (error) {
+ *     if (!isAbortable(error)) throw error;
+ *     await producer.abortTransaction();
+ *     for (const partition of records.partitions()) consumer.seek(partition, firstOffsetOf(partition));
+ *   }
+ */
+import { profileOf } from '../../../clients/index.js';
+import { has, newStatus, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Value } from '../../domain/values.js';
+import { isSubset } from '../../domain/variants.js';
+import { consumerPolledBy, isConsumer } from '../../engine/calls/polled-consumers.js';
+import { errorsWhere, mark } from '../../engine/error-flow.js';
+import type { Interpreter, Invocation } from '../../engine/interpreter.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { loggingNamedBy } from '../../name-guesses/logging.js';
+import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
+import { about, type Check } from '../check.js';
+import { isScalar, KeptBatches } from '../queries/kept-batches.js';
+import { abortedOrigins } from '../queries/rewinds.js';
+
+/** The path has polled since the error. */
+const POLLED = newStatus();
+/** Before that, it has done something that may make up for the abort. */
+const MAY_MAKE_UP = newStatus();
+
+/** An error after which a loop polls again, without anything that may make up for the abort. */
+interface Suspect {
+  readonly origin: ErrorOrigin;
+  readonly abort: Site;
+  readonly loop: Site;
+}
+
+/** A path's only error. What follows a second one, such as a failed abort, says nothing about the first. */
+const onlyErrorOf = ({ errors }: State): ErrorRecord | undefined => (errors[1] ? undefined : errors[0]);
+
+function notePossibleRemedy(state: State): void {
+  const beforePoll = errorsWhere(state, (error) => !has(error, POLLED));
+  mark(state, beforePoll, MAY_MAKE_UP);
+}
+
+/** Whether a call only logs, waits or asks a question. `waitForRewind(consumer)` may do more. */
+function isHarmless(interpreter: Interpreter, { code, args }: Invocation): boolean {
+  const path = code?.path ?? [];
+  const isLikeLogLine = true;
+  if (loggingNamedBy(path, isLikeLogLine)) return true;
+  return looksLikeWaitOrQuery(path) && !args.some((arg) => isConsumer(interpreter, arg));
+}
+
+/** Whether a written value can tell other code nothing but a count. It may react to `mustRewind = true`. */
+const isCount = (value: Value): boolean =>
+  value.kind === 'constant' ? typeof value.value === 'number' : isScalar(value);
+
+export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
+  const batches = new KeptBatches(interpreter);
+  /** The polls that a path without an error makes. Nothing is recorded before the first. */
+  const polls = new Set<Site>();
+  /** The unknown calls that are made without a failure too. */
+  const usualCalls = new Set<Site>();
+  /** The call that sends offsets in the transaction of each begin. */
+  const offsets = new Map<Site | undefined, OperationEvent>();
+  const suspects: Suspect[] = [];
+  /**
+   * For each failed operation, the variants after which some path may make up for the abort. One path is
+   * enough, since the others may have had nothing to rewind.
+   */
+  const remedied = new Map<Site, bigint>();
+
+  function noteRemedied({ origins }: ErrorRecord): void {
+    for (const { site, mask } of origins) remedied.set(site, (remedied.get(site) ?? 0n) | mask);
+  }
+
+  function judgeFirstPoll(state: State, error: ErrorRecord, site: Site): void {
+    const { loop, abort } = error;
+    const isNextIteration = loop && isWithin(site, loop) && polls.has(site);
+    if (!isNextIteration || has(error, MAY_MAKE_UP)) {
+      noteRemedied(error);
+    } else if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | STORED)) {
+      for (const origin of abortedOrigins(fates, state, error)) suspects.push({ origin, abort, loop });
+    }
+  }
+
+  function notePoll({ state, site }: Invocation): void {
+    if (state.errors.length === 0) polls.add(site);
+    const error = onlyErrorOf(state);
+    if (error && !has(error, POLLED)) judgeFirstPoll(state, error, site);
+    mark(state, ~0, POLLED);
+  }
+
+  function noteOtherCall({ state, site }: Invocation): void {
+    if (state.isOnSuccessPath) usualCalls.add(site);
+    notePossibleRemedy(state);
+
+    // The rewind may follow the next poll: `if (failures > 0) { await restore(); continue; }`.
+    const error = onlyErrorOf(state);
+    const isAfterPoll = error?.loop && has(error, POLLED) && isWithin(site, error.loop);
+    if (isAfterPoll && !usualCalls.has(site)) noteRemedied(error);
+  }
+
+  return {
+    operation(event) {
+      const { state, operation, payload, site, session, client } = event;
+      if (polls.size === 0 || operation === 'abort' || !profileOf(client).isJavaPort) return;
+      if (operation === 'sendOffsets' && session.begin) offsets.set(session.begin, event);
+      if (operation === 'send' && payload) batches.noteSend(state, payload, site);
+      notePossibleRemedy(state);
+
+      // Another transaction before the next poll repeats the batch, or sends a dead letter.
+      const error = onlyErrorOf(state);
+      if (operation === 'begin' && error && !has(error, POLLED)) noteRemedied(error);
+    },
+    calledUnknown(callee, call) {
+      if (consumerPolledBy(callee, call)) {
+        notePoll(call);
+      } else if (polls.size > 0 && !isHarmless(interpreter, call)) {
+        batches.noteCall(callee, call);
+        noteOtherCall(call);
+      }
+    },
+    assigned(state, value, variable, position) {
+      if (polls.size === 0) return;
+      batches.noteAssignment(state, value, variable, position);
+      if (!isCount(value)) notePossibleRemedy(state);
+    },
+    retained(state, value, target, site) {
+      if (polls.size === 0) return;
+      batches.noteElement(state, value, target, site);
+      if (!isCount(value) || state.get(target)?.keys) notePossibleRemedy(state);
+    },
+    finish() {
+      for (const { origin, abort, loop } of suspects) {
+        const sent = offsets.get(origin.begin);
+        if (!sent || !origin.handler) continue; // the transaction has no offsets, or no handler went on
+        if (batches.areKeptBy(loop) || isSubset(origin.mask, remedied.get(origin.site) ?? 0n)) continue;
+        report({
+          ...about(sent),
+          kind: 'missing-rewind',
+          detail: 'next-poll',
+          site: origin.handler,
+          offender: abort,
+          related: abort,
+          origin,
+        });
+      }
+    },
+  };
+};
