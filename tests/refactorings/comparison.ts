@@ -36,7 +36,7 @@ const kindsIn = (source: TSESLint.SourceCode, context?: FileContext): string[] =
 /** Gives the kinds of the findings after a change; undefined if the change does not apply to the program. */
 export type Change = (source: TSESLint.SourceCode, file: string) => readonly string[] | undefined;
 
-const rewriting =
+export const rewriting =
   (refactoring: Refactoring): Change =>
   (source, file) => {
     const text = new Rewriter(source, /tsx?$/.test(file), refactoring).text();
