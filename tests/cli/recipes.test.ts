@@ -237,6 +237,17 @@ describe.each(JAVA_RECIPES)('the recipe for %s, %s', (client, name) => {
   });
 });
 
+it.each([
+  ['a.ts', []],
+  ['a.mjs', ['--js']],
+  ['a.cjs', ['--cjs']],
+])("KIP-1050's poll loop is reported without its rewind, and points to itself: %s", async (file, flags) => {
+  const args = ['consumer', '--client', 'kip-1050', ...flags];
+  const code = (await printed(...args)).replace('await rewind(consumer, inputs)', 'continue');
+
+  expect(await pointersIn({ [file]: code })).toEqual([['require-rewind-after-abort', args.join(' ')]]);
+});
+
 describe("a project with the Java client's API, and no Kafka dependency", () => {
   const RESEND = `export async function publish(producer, record) {
     await producer.beginTransaction();
