@@ -51,7 +51,7 @@ describe('a missing rewind', () => {
         rule: 'require-rewind-after-abort',
         line: 16,
         message: expect.stringContaining(
-          'The loop polls again after this handler has aborted, so the next commit skips the aborted input. After the abort, rewind the consumer to its committed offsets, or ',
+          'The loop polls again after this handler has aborted, so the next commit skips the aborted input. After the abort, seek each partition back to its first record in the batch, or ',
         ) as string,
       },
     ]);
