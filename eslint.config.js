@@ -106,7 +106,7 @@ export default defineConfig(
   {
     // What became of a producer is decided in one place, so that the reports and the notes cannot disagree.
     files: ['src/analysis/{checks,results}/**/*.ts'],
-    ignores: ['src/analysis/checks/queries/fates/**'],
+    ignores: ['src/analysis/checks/recovery/fates/**'],
     rules: {
       'no-restricted-imports': [
         'error',

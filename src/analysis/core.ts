@@ -7,11 +7,11 @@ export { reportedUnder } from './results/findings/precedence.js';
 export { mayUse, reachOf } from './selection/reach.js';
 export { hasClientType, mayOperateOnImport } from './selection/receivers.js';
 export { subjectOf } from './selection/subject.js';
-export { mayUseRecipient } from './selection/recipients.js';
+export { mayUseRecipient } from './selection/injection/recipients.js';
 export { checkedTypesOf } from './project/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { hazardOfUntraced } from './results/callers/demand.js';
-export { wiringFilesOf } from './selection/wiring-files.js';
+export { wiringFilesOf } from './selection/injection/wiring-files.js';
 export {
   injectorsOf,
   isHarmlessCaller,

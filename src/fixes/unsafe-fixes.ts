@@ -1,7 +1,7 @@
 /* The setting `unsafeFixes`, with which `eslint --fix` applies unsafe fixes too. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { inserted, spanOf, type Change } from './editing/change.js';
-import type { Option } from './option.js';
+import type { Option } from './candidate-tier.js';
 import { entryPointsConcernedBy } from './verification/scope.js';
 
 /**

@@ -1,7 +1,7 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - checks/errors/abort-after-commit.ts
+ * - checks/transaction-end/abort-after-commit.ts
  */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';

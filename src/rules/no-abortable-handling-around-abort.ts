@@ -1,9 +1,9 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - checks/errors/abort-loop.ts
- * - checks/errors/abortable-category.ts
- * - checks/errors/abortable-tests.ts
+ * - checks/failed-abort/abort-loop.ts
+ * - checks/failed-abort/abortable-category.ts
+ * - checks/failed-abort/abortable-tests.ts
  */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';

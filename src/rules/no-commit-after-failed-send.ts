@@ -1,7 +1,7 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - checks/errors/commit-after-failed-send.ts
+ * - checks/transaction-end/commit-after-failed-send.ts
  */
 import { profileOf } from '../clients/index.js';
 import type { Finding } from '../analysis/result.js';

@@ -1,7 +1,7 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - checks/errors/dead-tests.ts
+ * - checks/error-tests/dead-tests.ts
  */
 import type { Finding } from '../analysis/result.js';
 import { liveTest, type Advised } from '../fixes/rules/no-dead-error-check.js';

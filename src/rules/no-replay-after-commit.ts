@@ -1,8 +1,8 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - checks/errors/redelivery.ts
- * - checks/errors/replay.ts
+ * - checks/replay/redelivery.ts
+ * - checks/replay/replay.ts
  */
 import { createRule, PRECEDENCE_OPTION } from './create-rule.js';
 import { recoveryAdvice } from './messages/recovery-advice.js';

@@ -1,7 +1,7 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - checks/errors/unguarded-abort.ts
+ * - checks/failed-abort/unguarded-abort.ts
  */
 import { profileOf } from '../clients/index.js';
 import { guardedAbort } from '../fixes/rules/no-unguarded-abort.js';

@@ -1,7 +1,7 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
- * - checks/errors/refused-call.ts
+ * - checks/transaction-end/refused-call.ts
  * - checks/usage/invalid-order.ts
  * - checks/usage/never-begins.ts
  * - checks/usage/never-connected.ts

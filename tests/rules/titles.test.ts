@@ -1,7 +1,7 @@
 /* ESLint gets a suggestion's title, and `check` its whole description. */
 import { describe, expect, it } from 'vitest';
 import * as reasons from '../../src/fixes/applicability.js';
-import { conditionsOf, SUPERSEDED } from '../../src/fixes/conditions.js';
+import { conditionsOf, SUPERSEDED } from '../../src/fixes/merged-reasons.js';
 import { rules } from '../../src/rules/index.js';
 import { filledIn, placeholdersIn } from '../../src/rules/messages/diagnostics.js';
 import { titleData } from '../../src/rules/messages/fix-descriptions.js';

@@ -38,7 +38,7 @@ export interface HeapObject {
   readonly types: ReadonlyMap<string, LazyShape> | undefined;
   /** Where its literal gives each field, or each element by its index. */
   readonly written: ReadonlyMap<string, Location> | undefined;
-  /** The unknown value of each field that other data may have overridden. See engine/overrides.ts. */
+  /** The unknown value of each field that other data may have overridden. See engine/objects/overrides.ts. */
   readonly overrides: ReadonlyMap<string, Value> | undefined;
 }
 

@@ -3,7 +3,7 @@
  *
  *   if (built !== wanted) await replaceProducer();    // undecided, after a handler has run `wanted++`
  *
- * If the path that skips this call reuses the broken producer, checks/queries/fates/next-uses.ts looks for a
+ * If the path that skips this call reuses the broken producer, checks/recovery/fates/next-uses.ts looks for a
  * recovery on the other side. Branches never prevent a join, which keeps only those that both paths took.
  */
 import type { Site } from './sites.js';

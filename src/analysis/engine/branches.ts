@@ -14,7 +14,7 @@ import { isModelCode } from '../project/project.js';
 import { isLogCall } from './calls/escalation.js';
 import { assume, type Split } from './conditions.js';
 import { incrementedValuesOf } from './counters.js';
-import { mayBeEmpty } from './empty-loops.js';
+import { mayBeEmpty } from './collections/empty-loops.js';
 import {
   caughtErrors,
   doubt,
@@ -23,11 +23,11 @@ import {
   isInHandler,
   markBounded,
   markBoundedBy,
-} from './error-flow.js';
+} from './errors/error-flow.js';
 import { isAfterFailure, type Interpreter, type Position } from './interpreter.js';
 import { testsSize } from './operators.js';
-import { outcomeByDefault } from './overrides.js';
-import { isTestOfBuffer } from './queues.js';
+import { outcomeByDefault } from './objects/overrides.js';
+import { isTestOfBuffer } from './collections/queues.js';
 
 const isNumeric = (test: Value): boolean =>
   hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');

@@ -2,7 +2,7 @@
 import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, type State } from '../domain/state.js';
 import { Flag, type Term, type Value } from '../domain/values.js';
-import { noteOversizedTable } from './abandoned-paths.js';
+import { noteOversizedTable } from './limits/abandoned-paths.js';
 import type { Interpreter } from './interpreter.js';
 import { isMissing, isTruthy } from './operators.js';
 

@@ -6,7 +6,7 @@ import { oncePer } from '../../support/memoize.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, type Value } from '../domain/values.js';
-import { invalidate } from './error-flow.js';
+import { invalidate } from './errors/error-flow.js';
 import type { Interpreter } from './interpreter.js';
 import { bitwise, isSize, minimumOf, numberOf } from './operators.js';
 

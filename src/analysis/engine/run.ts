@@ -1,7 +1,7 @@
 /* Wires the parts of the engine together. */
 import { Site } from '../domain/sites.js';
 import { Values } from '../domain/values.js';
-import type { Budget } from './budget.js';
+import type { Budget } from './limits/budget.js';
 import { callMethod, callValue } from './calls/calls.js';
 import { EntryPoints } from './entry-points/entry-points.js';
 import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.js';
@@ -10,7 +10,7 @@ import type { Host, Interpreter } from './interpreter.js';
 import { Pruning } from './pruning/pruning.js';
 import { mayAffectOtherRoutes } from './servers/handler-chain.js';
 import { Summaries } from './calls/summaries.js';
-import { closureIn } from './variables.js';
+import { closureIn } from './objects/variables.js';
 import { Wiring } from './entry-points/wiring.js';
 
 /**

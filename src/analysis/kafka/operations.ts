@@ -7,8 +7,12 @@ import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { shapeOf, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
-import { errorsWhere, markReplaced } from '../engine/error-flow.js';
-import { shouldExploreFailure, isKnownContinuation, noteContinuation } from '../engine/later-failures.js';
+import { errorsWhere, markReplaced } from '../engine/errors/error-flow.js';
+import {
+  shouldExploreFailure,
+  isKnownContinuation,
+  noteContinuation,
+} from '../engine/limits/later-failures.js';
 import type { Invocation, Interpreter } from '../engine/interpreter.js';
 import { clearSettledPromises } from '../engine/self-clearing-promises.js';
 import { mayHaveRelease } from '../project/installed/releases.js';
@@ -16,12 +20,12 @@ import type { Operation } from '../../taxonomy/index.js';
 import { kindOf } from './api.js';
 import type { Creations } from './creations.js';
 import type { ClientCall, Observer, OperationEvent } from './events.js';
-import { isOutsideSend } from './outside-sends.js';
-import { payloadOf } from './records.js';
-import { destinationOf } from './topics.js';
-import { advanceErrors } from './error-relations.js';
+import { isOutsideSend } from './recognition/outside-sends.js';
+import { payloadOf } from './records/records.js';
+import { destinationOf } from './records/topics.js';
+import { advanceErrors } from './errors/error-relations.js';
 import { isRenewal, transition } from './transitions.js';
-import { resultOf } from './completion.js';
+import { resultOf } from './calls/completion.js';
 
 export const errorBitsOf = (state: State, producer: Value): number =>
   errorsWhere(state, (error) => error.producer === producer);

@@ -10,15 +10,15 @@ import { newSession } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import { fieldNameOf, shapeOf, type Closure, type Term, type Value } from '../domain/values.js';
-import { allocate } from '../engine/collections.js';
-import { onCatch, onThrow } from '../engine/error-flow.js';
+import { allocate } from '../engine/collections/collections.js';
+import { onCatch, onThrow } from '../engine/errors/error-flow.js';
 import { innerCall, type Invocation, type Interpreter, type Position } from '../engine/interpreter.js';
 import { awaitValue, runAsync } from '../engine/promises.js';
 import type { Location } from '../ir/instructions.js';
 import { MODEL_PREFIX } from '../project/project.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { clientShape, handleTypeOf, kindOf, memberOf, memberValue, partOf } from './api.js';
-import { impliedCall, type ClientCalls } from './client-calls.js';
+import { impliedCall, type ClientCalls } from './calls/client-calls.js';
 
 /** Like a library's model, the runner has no lines: what happens in it is placed at the user's call. */
 const IN_RUNNER: Location = { file: `${MODEL_PREFIX}runner`, start: 0, end: 0, line: 1, column: 0 };

@@ -3,8 +3,8 @@ import type { HeapObject } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
 import { isNullish, constantTextOf, type Value } from '../domain/values.js';
 import type { Interpreter } from '../engine/interpreter.js';
-import { spreadsOf } from '../engine/object-literals.js';
-import { overrideOf } from '../engine/overrides.js';
+import { spreadsOf } from '../engine/objects/object-literals.js';
+import { overrideOf } from '../engine/objects/overrides.js';
 import type { Location } from '../ir/instructions.js';
 
 export interface Given {

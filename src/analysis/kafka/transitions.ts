@@ -10,7 +10,7 @@ import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import type { Value, Values } from '../domain/values.js';
-import { endPath } from '../engine/abandoned-paths.js';
+import { endPath } from '../engine/limits/abandoned-paths.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { kindOf } from './api.js';
 import type { ClientCall, OperationEvent } from './events.js';

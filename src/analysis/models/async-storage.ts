@@ -6,7 +6,7 @@ import { oncePer } from '../../support/memoize.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
-import { patch } from '../engine/objects.js';
+import { patch } from '../engine/objects/objects.js';
 import { callThrough, isTransparent } from '../engine/calls/transparent-calls.js';
 import { callUnknown, escape } from '../engine/calls/unknown-calls.js';
 import { computing } from './intrinsics.js';

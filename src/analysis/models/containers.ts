@@ -8,7 +8,7 @@ import { Status } from '../domain/errors.js';
 import { looksLikeContainer } from '../name-guesses/control-flow.js';
 import { returning } from '../domain/state.js';
 import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
-import { caughtErrors, mark } from '../engine/error-flow.js';
+import { caughtErrors, mark } from '../engine/errors/error-flow.js';
 import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
 import { callUnknown } from '../engine/calls/unknown-calls.js';
 import { decoratedClasses, register, resolve, scopeCache, type Service } from './services.js';

@@ -7,7 +7,7 @@ import { capturedCells } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, constantTextOf, type Closure, type Value } from '../domain/values.js';
-import { allocate } from '../engine/collections.js';
+import { allocate } from '../engine/collections/collections.js';
 import { runForValues } from '../engine/entry-points/invoke.js';
 import { outerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
 import { isRelevant } from '../engine/calls/relevant-calls.js';

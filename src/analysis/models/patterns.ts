@@ -3,12 +3,12 @@ import { heapObject, type HeapObject } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
-import { allocate } from '../engine/collections.js';
+import { allocate } from '../engine/collections/collections.js';
 import { assume } from '../engine/conditions.js';
-import { caughtErrors } from '../engine/error-flow.js';
-import { hasConstantKeys } from '../engine/keys.js';
+import { caughtErrors } from '../engine/errors/error-flow.js';
+import { hasConstantKeys } from '../engine/objects/keys.js';
 import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
-import { hasProperty, load, outcomesOf } from '../engine/objects.js';
+import { hasProperty, load, outcomesOf } from '../engine/objects/objects.js';
 import { evaluate, isMissing, testNullish, negate } from '../engine/operators.js';
 import { computing } from './intrinsics.js';
 

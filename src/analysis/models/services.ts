@@ -15,13 +15,13 @@ import {
   type Closure,
   type Value,
 } from '../domain/values.js';
-import { allocate } from '../engine/collections.js';
+import { allocate } from '../engine/collections/collections.js';
 import { transactingMembersOf } from '../engine/entry-points/dependencies.js';
 import { runForValues } from '../engine/entry-points/invoke.js';
-import { isComputed, nameOf } from '../engine/keys.js';
+import { isComputed, nameOf } from '../engine/objects/keys.js';
 import { isAfterFailure, outerCall, type Interpreter } from '../engine/interpreter.js';
-import { classOfShape, patch } from '../engine/objects.js';
-import { resolveType } from '../engine/shapes.js';
+import { classOfShape, patch } from '../engine/objects/objects.js';
+import { resolveType } from '../engine/objects/shapes.js';
 import { publish } from '../engine/shared-state.js';
 import { injectedField } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';

@@ -5,10 +5,10 @@
 import { CONVERSIONS } from '../domain/conversions.js';
 import { heapObject } from '../domain/heap.js';
 import { isNullish, constantTextOf, type Value } from '../domain/values.js';
-import { allocate } from '../engine/collections.js';
-import { keysOf, nameOf } from '../engine/keys.js';
+import { allocate } from '../engine/collections/collections.js';
+import { keysOf, nameOf } from '../engine/objects/keys.js';
 import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
-import { hasProperty } from '../engine/objects.js';
+import { hasProperty } from '../engine/objects/objects.js';
 import { isSetUp, isTableCode } from '../engine/tables/tables.js';
 import { uninterpreted } from '../engine/calls/unknown-calls.js';
 import { computing } from './intrinsics.js';

@@ -6,11 +6,11 @@ import {
   MAX_ROWS,
   MAX_STATES,
 } from '../coverage-limits.js';
-import { userSite } from '../checks/queries/places.js';
+import { userSite } from '../checks/queries/report-sites.js';
 import { isOfTransaction } from '../domain/errors.js';
 import { contains, entrySiteOf, type Site } from '../domain/sites.js';
-import type { Gap } from '../engine/coverage.js';
-import { gapsAt } from '../engine/gaps.js';
+import type { Gap } from '../engine/limits/coverage.js';
+import { gapsAt } from '../engine/limits/gaps.js';
 import type { Location } from '../ir/instructions.js';
 import { namesBegin } from '../selection/relevance.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';

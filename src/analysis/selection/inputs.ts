@@ -12,7 +12,7 @@ import {
   reachesExposure,
   reachesKafka,
 } from './transaction-files.js';
-import { surroundingsOf } from './surroundings.js';
+import { surroundingsOf } from './injection/surroundings.js';
 
 /**
  * The files that the analysis may load because a file imports them, including index files that only

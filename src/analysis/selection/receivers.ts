@@ -6,11 +6,11 @@ import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
 import { exportersOfImport } from '../project/source-files.js';
-import { exposesTransaction } from './exposure.js';
+import { exposesTransaction } from './injection/exposure.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
 import type { ProjectScope, Subject } from './scope.js';
-import { importOf, partsOf } from './transaction-types.js';
+import { importOf, partsOf } from './types/transaction-types.js';
 
 const OPERATIONS: ReadonlySet<string | undefined> = new Set([...SEND_METHODS, ...TRANSACTION_METHODS]);
 

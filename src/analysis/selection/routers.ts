@@ -9,7 +9,7 @@ import { perSnapshot } from '../project/snapshot.js';
 import { readSource } from '../project/file-system.js';
 import { importersOf, sourcesNear } from '../project/package-index.js';
 import { hasComputedImport } from '../project/scan.js';
-import { CREATES_CLIENT, isIndex } from './distance.js';
+import { CREATES_CLIENT, isIndex } from './names/distance.js';
 import { dependenciesOf } from './transaction-files.js';
 
 const APPLICATION = /\bexpress\(\)|\bnew Koa\b/;

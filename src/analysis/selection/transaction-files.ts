@@ -6,7 +6,7 @@ import { perProject, perSnapshot } from '../project/snapshot.js';
 import { scanFile } from '../project/file-scan.js';
 import { importsClient, namesClient, exportersFor } from '../project/source-files.js';
 import { reachability } from '../../support/work-list.js';
-import { implementationsIn } from './implementations.js';
+import { implementationsIn } from './injection/implementations.js';
 
 /** The files that a file imports, and the files that implement its exported interfaces. */
 export const dependenciesOf = perProject((file, root): readonly string[] => [

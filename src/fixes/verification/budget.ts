@@ -4,7 +4,7 @@ import { CHECKS_INVARIANTS } from '../../support/invariant.js';
 import { oncePer } from '../../support/memoize.js';
 import { failureOf, type Applicability } from '../applicability.js';
 import type { Context, Proposal } from '../candidate.js';
-import type { Option } from '../option.js';
+import type { Option } from '../candidate-tier.js';
 import { verificationWithoutAnalysis, expectedCost, verify, type Verification } from './verify.js';
 
 /**

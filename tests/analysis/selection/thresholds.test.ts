@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MAX_INDEXED_FILES, MAX_SEARCHED_FILES } from '../../../src/analysis/coverage-limits.js';
 import { stepsOfSearches } from '../../../src/analysis/core.js';
 import { skipReasonOf } from '../../../src/analysis/index.js';
-import { isInLargePackage } from '../../../src/analysis/selection/distance.js';
+import { isInLargePackage } from '../../../src/analysis/selection/names/distance.js';
 import { checked } from '../../cli/checked.js';
 import { sourceOf } from '../../harness/source-of.js';
 import { KAFKA_MODULE, TestProject } from '../project/project.js';

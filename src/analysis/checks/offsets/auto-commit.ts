@@ -13,7 +13,7 @@ import { profileOf, type ClientId } from '../../../clients/index.js';
 import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
-import { autoCommitIn } from '../../kafka/consumers.js';
+import { autoCommitIn } from '../../kafka/consumers/consumers.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { firstSetting, settingIn } from '../../kafka/settings-reader.js';
 import type { Check } from '../check.js';

@@ -17,7 +17,7 @@ import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
-import { derivesFrom, isDelivered, usesHandlerArgument } from '../../kafka/batches.js';
+import { derivesFrom, isDelivered, usesHandlerArgument } from '../../kafka/consumers/batches.js';
 import { clusterOf } from '../../kafka/creations.js';
 import type { Creation, OperationEvent } from '../../kafka/events.js';
 import type { Check } from '../check.js';

@@ -24,14 +24,14 @@ import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { isSubset } from '../../domain/variants.js';
 import { consumerPolledBy, isConsumer } from '../../engine/calls/polled-consumers.js';
-import { errorsWhere, mark } from '../../engine/error-flow.js';
+import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
 import type { Interpreter, Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { loggingNamedBy } from '../../name-guesses/logging.js';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
 import { about, type Check } from '../check.js';
-import { isScalar, KeptBatches } from '../queries/kept-batches.js';
-import { abortedOrigins } from '../queries/rewinds.js';
+import { isScalar, KeptBatches } from './kept-batches.js';
+import { abortedOrigins } from './rewinds.js';
 
 /** The path has polled since the error. */
 const POLLED = newStatus();

@@ -23,7 +23,7 @@ import {
 import { isPolledBatch } from '../../engine/calls/polled-consumers.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
-import { classNameOf } from '../../kafka/evaluation.js';
+import { classNameOf } from '../../kafka/errors/evaluation.js';
 import { about, type Check } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
 

@@ -17,7 +17,7 @@
 import { contains, isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';
 import { shapeOf } from '../../domain/values.js';
-import { derivesFrom, isBatchPayload, isUncommittedOffsets } from '../../kafka/batches.js';
+import { derivesFrom, isBatchPayload, isUncommittedOffsets } from '../../kafka/consumers/batches.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { about, type Check } from '../check.js';
 

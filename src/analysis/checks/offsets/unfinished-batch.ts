@@ -22,7 +22,7 @@
 import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import { kindOf } from '../../kafka/api.js';
-import { derivesFrom, isBatchRecords, isEndOfBatch, isHighWatermark } from '../../kafka/batches.js';
+import { derivesFrom, isBatchRecords, isEndOfBatch, isHighWatermark } from '../../kafka/consumers/batches.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { isModelCode } from '../../project/project.js';
 import { about, type Check } from '../check.js';

@@ -7,9 +7,9 @@ import { profileOf } from '../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord, type Reaction } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import { timeoutVariants } from '../../kafka/effects.js';
+import { timeoutVariants } from '../../kafka/errors/effects.js';
 import { surfacedAtExit } from './exits.js';
-import type { Fates } from './fates/fates.js';
+import type { Fates } from '../recovery/fates/fates.js';
 import { appendTo } from '../../../support/multimap.js';
 
 /**

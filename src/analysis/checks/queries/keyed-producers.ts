@@ -6,9 +6,9 @@ import type { HeapObject } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
-import { hasConstantKeys } from '../../engine/keys.js';
+import { hasConstantKeys } from '../../engine/objects/keys.js';
 import type { Interpreter } from '../../engine/interpreter.js';
-import { elementInstancesOf } from '../../engine/objects.js';
+import { elementInstancesOf } from '../../engine/objects/objects.js';
 
 /** The contents of an object that may each stand for several values, like the elements of a list. */
 function summarisedIn(object: HeapObject): readonly Value[] {

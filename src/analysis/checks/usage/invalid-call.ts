@@ -29,7 +29,7 @@ import {
 } from '../../domain/values.js';
 import type { Location } from '../../ir/instructions.js';
 import { kindOf } from '../../kafka/api.js';
-import { callbackOf } from '../../kafka/completion.js';
+import { callbackOf } from '../../kafka/calls/completion.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { isModelCode } from '../../project/project.js';
 import type { Operation } from '../../../taxonomy/index.js';

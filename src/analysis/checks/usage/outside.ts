@@ -15,7 +15,7 @@ import type { Site } from '../../domain/sites.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { about, type Check, type CheckReport } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
-import { Transactions } from '../queries/places.js';
+import { Transactions } from '../queries/report-sites.js';
 
 /** How a call bypasses a transaction, if it does. */
 function bypassOf({ method }: ClientCall): DetailOf<'outside'> | undefined {

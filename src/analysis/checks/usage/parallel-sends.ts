@@ -22,7 +22,7 @@ import { isLibraryModel } from '../../models/index.js';
 import { hasRelease } from '../../project/installed/releases.js';
 import type { Check } from '../check.js';
 import { silenceReasonAt } from '../silence-reason.js';
-import { userSite } from '../queries/places.js';
+import { userSite } from '../queries/report-sites.js';
 
 function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
   const { parallelSends } = profileOf(client).behaviour;

@@ -28,7 +28,7 @@ import { Flag, hasFlag, libraryNameOf, type Term, type Value } from '../../domai
 import { mayReact } from '../../engine/calls/relevant-calls.js';
 import type { Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { relationOf } from '../../kafka/error-relations.js';
+import { relationOf } from '../../kafka/errors/error-relations.js';
 import { about, certainOrigins, type Check } from '../check.js';
 
 /** Since its abort, the path has passed an undecided test that may detect it, such as `if (this.isOpen)`. */

@@ -23,7 +23,7 @@ import { mentions } from '../../project/scan.js';
 import { importedFiles } from '../../project/source-files.js';
 import { isTestFile } from '../../project/test-files.js';
 import type { AnalysisScope } from '../../selection/scope.js';
-import { onlyValueOf } from '../batches.js';
+import { onlyValueOf } from '../collections/batches.js';
 import type { Interpreter } from '../interpreter.js';
 import { eventAtPath, eventInArgument, matchesPattern, type EventName } from './event-names.js';
 import { functionsNamed, isEndOfStream, nodesReachedFrom, type Code } from './mentioned-code.js';

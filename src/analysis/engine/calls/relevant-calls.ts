@@ -1,6 +1,6 @@
 /* Whether a call matters to a transaction: it may perform an operation, or react to an error. */
 import { shapeOf, type Value } from '../../domain/values.js';
-import { errorsIn } from '../error-flow.js';
+import { errorsIn } from '../errors/error-flow.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
 
 /** Equal for the calls at one site that have the same constants as arguments. */

@@ -19,10 +19,10 @@ import { isFunction, type Closure, type Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { nodesOf } from '../../project/references.js';
-import { invalidate } from '../error-flow.js';
-import { setterField } from '../keys.js';
+import { invalidate } from '../errors/error-flow.js';
+import { setterField } from '../objects/keys.js';
 import type { Interpreter } from '../interpreter.js';
-import { overridesBy } from '../overrides.js';
+import { overridesBy } from '../objects/overrides.js';
 import { forgotten } from '../shared-state.js';
 
 /** The methods that change the size of an array, a set or a map. */

@@ -7,7 +7,7 @@ import type { Outcome, State } from '../../domain/state.js';
 import { Flag, libraryNameOf, nameIn, ownersOf, type Term, type Value } from '../../domain/values.js';
 import { invoke, runForValues } from '../entry-points/invoke.js';
 import { outermost, type Interpreter } from '../interpreter.js';
-import { load, outcomesOf } from '../objects.js';
+import { load, outcomesOf } from '../objects/objects.js';
 import { readInstance } from './unread-classes.js';
 
 /** Helpers that call helpers are followed this far. */

@@ -9,7 +9,7 @@ import { instructionsOf, isCallersOutcome } from '../../ir/uses.js';
 import { looksLikeProducer } from '../../name-guesses/clients.js';
 import { looksLikeTransactionScope } from '../../name-guesses/locks.js';
 import { isArgument } from '../entry-points/invoke.js';
-import { throwApplicationError } from '../error-flow.js';
+import { throwApplicationError } from '../errors/error-flow.js';
 import type { Frame, Interpreter, Invocation } from '../interpreter.js';
 import { mayThrow, runAsync } from '../promises.js';
 import { registeredBy } from '../servers/registrations.js';

@@ -3,7 +3,7 @@ import { DoubtReason } from '../../domain/doubts.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
 import { isFunction, libraryNameOf, union, type Shape, type Value } from '../../domain/values.js';
-import { doubt } from '../error-flow.js';
+import { doubt } from '../errors/error-flow.js';
 import { innerCall, type Interpreter, type Invocation, type Registration } from '../interpreter.js';
 import { awaitValue } from '../promises.js';
 import type { Registered } from '../servers/registrations.js';

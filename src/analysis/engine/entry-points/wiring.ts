@@ -9,11 +9,11 @@ import { isActive } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
-import type { Handovers } from '../../selection/wiring-files.js';
+import type { Handovers } from '../../selection/injection/wiring-files.js';
 import { scopeOf } from '../imports.js';
 import type { Entry, Invocation, Interpreter } from '../interpreter.js';
 import { publish } from '../shared-state.js';
-import { closureIn } from '../variables.js';
+import { closureIn } from '../objects/variables.js';
 
 /** The names with which a function attaches something to a framework. */
 const FRAMEWORK_MEMBERS = {

@@ -9,7 +9,7 @@ import { reachable } from '../../domain/reachability.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { isModelCode } from '../../project/project.js';
-import { errorsIn } from '../error-flow.js';
+import { errorsIn } from '../errors/error-flow.js';
 import { writtenPath } from '../calls/logger-calls.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 import { projectCallOf } from './package-calls.js';

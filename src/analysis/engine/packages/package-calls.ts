@@ -4,7 +4,7 @@ import type { Outcome } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import { packageNameOf } from '../../project/installed/installed-paths.js';
 import { isModelCode, type ProjectModules } from '../../project/project.js';
-import { typeErrorsOf } from '../abandoned-paths.js';
+import { typeErrorsOf } from '../limits/abandoned-paths.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 import { callUnknown } from '../calls/unknown-calls.js';
 

@@ -19,7 +19,7 @@ import {
   type Value,
 } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
-import { hasConstantKeys } from '../keys.js';
+import { hasConstantKeys } from '../objects/keys.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 import { isClassified } from '../calls/results.js';
 import { isPackageSetUp } from '../tables/tables.js';

@@ -4,7 +4,7 @@ import { throwing, type Outcome, type State } from '../../domain/state.js';
 import { fieldNameOf, libraryNameOf, type Term, type Value } from '../../domain/values.js';
 import { declaredRange } from '../../project/resolution/project-root.js';
 import type { Route } from './applications.js';
-import { errorsIn, onThrow } from '../error-flow.js';
+import { errorsIn, onThrow } from '../errors/error-flow.js';
 import { isArgument } from '../entry-points/invoke.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 

@@ -8,7 +8,7 @@ import type { State } from '../../domain/state.js';
 import { isImportedConstant, isNullish, type Value } from '../../domain/values.js';
 import type { InstructionOf } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
-import { errorsWhere, updateOrigins } from '../error-flow.js';
+import { errorsWhere, updateOrigins } from '../errors/error-flow.js';
 import type { Frame, Interpreter } from '../interpreter.js';
 
 /**

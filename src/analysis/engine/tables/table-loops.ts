@@ -13,11 +13,11 @@ import type { Cursor, Value } from '../../domain/values.js';
 import type { Block, Instruction } from '../../ir/instructions.js';
 import type { Loop } from '../../ir/loop-shapes.js';
 import { isModelCode } from '../../project/project.js';
-import { MAX_UNROLLED, oversized, pairsOf } from '../collections.js';
+import { MAX_UNROLLED, oversized, pairsOf } from '../collections/collections.js';
 import { stackOf, type Frame, type Interpreter, type Position, type RowIteration } from '../interpreter.js';
 import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
 import { isRelevant } from '../calls/relevant-calls.js';
-import { cellOf } from '../variables.js';
+import { cellOf } from '../objects/variables.js';
 
 /** What a long loop and those inside it may spend: a number of steps, and a share of those that are left. */
 const ALLOWANCE = { steps: 20_000, share: 1 / 3 };

@@ -7,7 +7,7 @@ import type { State } from '../../domain/state.js';
 import { libraryNameOf, ownersOf, freshTermsOf, shapeOf, type Value } from '../../domain/values.js';
 import type { IrFunction, Operand } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
-import { errorsIn } from '../error-flow.js';
+import { errorsIn } from '../errors/error-flow.js';
 import type { Invocation, Interpreter, Position } from '../interpreter.js';
 
 /** Whether a value depends on the input or on a transaction. */

@@ -4,12 +4,12 @@ import { onceByKey } from '../../../support/memoize.js';
 import type { IrModule } from '../../ir/instructions.js';
 import { exportersOfImport } from '../../project/source-files.js';
 import { Access, callRolesOfNames, type CallRoles } from '../../selection/access.js';
-import { isCommonName } from '../../selection/common-names.js';
-import { injectedNamesIn } from '../../selection/injected-names.js';
+import { isCommonName } from '../../selection/names/common-names.js';
+import { injectedNamesIn } from '../../selection/injection/injected-names.js';
 import { importedAccess, reachOf } from '../../selection/reach.js';
-import { injectableNames, recipientFunctionsIn } from '../../selection/recipients.js';
+import { injectableNames, recipientFunctionsIn } from '../../selection/injection/recipients.js';
 import { perScope, type ProjectScope } from '../../selection/scope.js';
-import { unrelatedCallTest } from '../../selection/unrelated-imports.js';
+import { unrelatedCallTest } from '../../selection/names/unrelated-imports.js';
 
 const injectableBy = perScope((scope) => onceByKey((file: string) => new Set(injectableNames(scope)(file))));
 

@@ -16,7 +16,7 @@ import { callRolesOfNames } from '../../selection/access.js';
 import { relevanceOf } from '../../selection/relevance.js';
 import { isTransactionFile, reachesTransactionFile } from '../../selection/transaction-files.js';
 import type { Subject } from '../../selection/scope.js';
-import { surroundingsOf } from '../../selection/surroundings.js';
+import { surroundingsOf } from '../../selection/injection/surroundings.js';
 import { callRolesIn } from './call-roles.js';
 import { hazardsOf, isWorthNoting, type Hazard } from './hazards.js';
 import { Layer } from './layers.js';

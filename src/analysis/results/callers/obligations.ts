@@ -3,7 +3,7 @@
  * errors and keeps its shared producer, for example, leaves them `HandleErrors`, `Recover` and, if it has no
  * queue, `Serialise`. Callers that cannot break any of these need not be executed (see hazards.ts).
  */
-import type { Fate } from '../../checks/queries/fates/fate.js';
+import type { Fate } from '../../checks/recovery/fates/fate.js';
 import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrFunction } from '../../ir/instructions.js';

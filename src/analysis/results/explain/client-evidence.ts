@@ -1,8 +1,8 @@
 /* Says how the analysis has decided which client a transaction belongs to. */
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { ownersOf } from '../../domain/values.js';
-import type { Assumptions } from '../../kafka/inference.js';
+import type { Assumptions } from '../../kafka/recognition/inference.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { wrapperShape } from '../../kafka/wrappers.js';
 import type { Settings } from '../../../settings.js';

@@ -4,7 +4,7 @@
  */
 import { appendTo } from '../../../support/multimap.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../../support/syntax/estree.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
 import { recoveryNamedBy } from '../../name-guesses/recovery.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';

@@ -1,6 +1,6 @@
 /* Finds the commits that a run has reached. */
 import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { lineKeyOf } from '../line-key.js';
 import type { Run } from '../runs/run-checks.js';

@@ -2,7 +2,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { maskOf } from '../../domain/variants.js';
-import type { Coverage } from '../../engine/coverage.js';
+import type { Coverage } from '../../engine/limits/coverage.js';
 import type { Location } from '../../ir/instructions.js';
 import { enclosingCatch } from '../../../support/syntax/enclosing.js';
 import type { Decision } from '../../result.js';

@@ -4,8 +4,8 @@
  */
 import type { CheckReport } from '../../checks/check.js';
 import { valueFor } from '../../checks/finding-kind.js';
-import { assumedBranchOf } from '../../checks/queries/never-true.js';
-import { isBefore, userSite } from '../../checks/queries/places.js';
+import { assumedBranchOf } from '../../checks/error-tests/never-true.js';
+import { isBefore, userSite } from '../../checks/queries/report-sites.js';
 import type { Choice, ErrorOrigin, OperationCall } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
 import { variantsIn } from '../../domain/variants.js';

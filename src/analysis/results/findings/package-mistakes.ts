@@ -5,7 +5,7 @@
  */
 import type { CheckReport } from '../../checks/check.js';
 import { valueFor } from '../../checks/finding-kind.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import type { Site } from '../../domain/sites.js';
 import { errorHookOf } from '../../engine/packages/error-hooks.js';
 import type { Interpreter } from '../../engine/interpreter.js';

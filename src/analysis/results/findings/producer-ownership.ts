@@ -5,7 +5,7 @@
 import { isUnidentified } from '../../../clients/derived-facts.js';
 import type { ClientId } from '../../../clients/index.js';
 import { oncePer } from '../../../support/memoize.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import type { Site } from '../../domain/sites.js';
 import { ownersOf, untyped, type Value } from '../../domain/values.js';
 import type { IrModule } from '../../ir/instructions.js';

@@ -1,6 +1,6 @@
 /* How timers and scheduled jobs reach a transaction. The answers change only the advice of a finding. */
 import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { entrySiteOf } from '../../domain/sites.js';
 import type { Finding } from '../../result.js';

@@ -2,7 +2,7 @@
 import { profileOf } from '../../../clients/index.js';
 import { oncePer } from '../../../support/memoize.js';
 import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import { ownersOf, type Value } from '../../domain/values.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Run } from '../runs/run-checks.js';

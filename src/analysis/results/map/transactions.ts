@@ -18,7 +18,7 @@ import { appendTo } from '../../../support/multimap.js';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { onceByKey } from '../../../support/memoize.js';
 import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';

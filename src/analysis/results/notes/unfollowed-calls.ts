@@ -22,7 +22,7 @@ import { dependenciesOf } from '../../selection/transaction-files.js';
 import { appendTo } from '../../../support/multimap.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { locationKey } from '../line-key.js';
-import { isCommonName } from '../../selection/common-names.js';
+import { isCommonName } from '../../selection/names/common-names.js';
 import type { Begin } from '../../result.js';
 import type { Location } from '../../ir/instructions.js';
 import { spelledName } from './kafka-lookalikes.js';

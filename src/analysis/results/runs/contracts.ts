@@ -6,7 +6,7 @@ import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.js';
 import type { Check, CheckReport } from '../../checks/check.js';
 import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import { isOfTransaction } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';

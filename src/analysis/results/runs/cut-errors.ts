@@ -3,10 +3,10 @@
  * reaches that limit too, but only after an earlier level has shown what follows the error.
  */
 import type { CheckContext } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import { addLimit } from '../../engine/abandoned-paths.js';
+import { addLimit } from '../../engine/limits/abandoned-paths.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { Observer } from '../../kafka/events.js';
 

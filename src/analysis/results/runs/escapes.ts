@@ -1,6 +1,6 @@
 /* Records the calls of unknown code that may do a transaction's work, repeat it or handle its errors. */
 import type { CheckContext } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import { isOfTransaction } from '../../domain/errors.js';
 import { contentsOf } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';

@@ -3,12 +3,12 @@
  * `toPromise((done) => producer.commitTransaction(5000, done))`. No check sees what becomes of their errors.
  */
 import type { CheckContext } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/places.js';
+import { userSite } from '../../checks/queries/report-sites.js';
 import { isOfTransaction } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
-import { callbackOf } from '../../kafka/completion.js';
+import { callbackOf } from '../../kafka/calls/completion.js';
 import type { Observer } from '../../kafka/events.js';
 import type { Escape } from '../../result.js';
 import { lineKeyOf } from '../line-key.js';

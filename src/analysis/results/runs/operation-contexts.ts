@@ -1,6 +1,6 @@
 /* Records how each operation is reached: by which entry point, and whether it is behind a lock. */
 import type { CheckContext } from '../../checks/check.js';
-import { MAY_HOLD_LOCK } from '../../checks/queries/locks.js';
+import { MAY_HOLD_LOCK } from '../../checks/usage/locks.js';
 import type { Site } from '../../domain/sites.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { kindOf } from '../../kafka/api.js';

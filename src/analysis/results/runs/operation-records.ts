@@ -6,7 +6,7 @@ import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { packageHolding } from '../../engine/packages/package-calls.js';
 import type { IrFunction } from '../../ir/instructions.js';
-import { isConsuming } from '../../kafka/consumers.js';
+import { isConsuming } from '../../kafka/consumers/consumers.js';
 import type { Observer, OperationEvent } from '../../kafka/events.js';
 
 export interface OperationRecords {

@@ -6,7 +6,7 @@ import type { Site } from '../../domain/sites.js';
 import { variantsIn } from '../../domain/variants.js';
 import type { ErrorVariant } from '../../../clients/index.js';
 import type { Observer } from '../../kafka/events.js';
-import { relationOf } from '../../kafka/error-relations.js';
+import { relationOf } from '../../kafka/errors/error-relations.js';
 
 export const recordRetriedErrors = (retried: Map<Site, Set<ErrorVariant>>): Observer => ({
   operation(event) {

@@ -11,14 +11,14 @@
  */
 import type { CheckContext } from '../../checks/check.js';
 import { surfacedAtExit } from '../../checks/queries/exits.js';
-import { REWOUND } from '../../checks/queries/rewinds.js';
+import { REWOUND } from '../../checks/offsets/rewinds.js';
 import { has, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import { libraryNameOf, type Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Exit } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
-import { relationOf } from '../../kafka/error-relations.js';
+import { relationOf } from '../../kafka/errors/error-relations.js';
 
 /** Whether a value that is stored in an object makes the process fail: `process.exitCode = 1`. */
 export const setsExitCode = (target: Value, value: Value): boolean =>

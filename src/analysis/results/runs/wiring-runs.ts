@@ -5,7 +5,7 @@
 import { onceByKey } from '../../../support/memoize.js';
 import { loadModule } from '../../project/parse.js';
 import { perScope, type ProjectScope, type Subject } from '../../selection/scope.js';
-import { selectWiring } from '../../selection/wiring-files.js';
+import { selectWiring } from '../../selection/injection/wiring-files.js';
 import { withinStack } from '../../../support/syntax/within-stack.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { MAX_SEARCHED_FILES } from '../../../analysis/coverage-limits.js';
 import { packageFolderOf } from '../../../analysis/project/resolution/manifest.js';
-import { unsearchedImportersOf } from '../../../analysis/selection/search-limit.js';
+import { unsearchedImportersOf } from '../../../analysis/selection/injection/search-limit.js';
 import { appendTo } from '../../../support/multimap.js';
 import { relativePath } from '../../../support/relative-path.js';
 import type { RunFile } from '../run-file.js';

@@ -1,0 +1,264 @@
+/*
+ * Rules: no-dead-error-check and no-abortable-handling-around-abort
+ *
+ * Collects the tests on errors, and what reaches each. dead-tests.ts then reports those that are never true,
+ * and abortable-tests.ts those that look for abortable errors in the error of an abort.
+ *
+ * Reported:
+ *   await tx.send(record).catch((error) => {
+ *     if (error.type === 'PRODUCER_FENCED') console.error('fenced');
+ *     throw error;
+ *   });
+ *   await tx.abort().catch((error) => {
+ *     if (error.name === 'TransactionAbortableException') return tx.abort();
+ *     throw error;
+ *   });
+ * Accepted:
+ *   await tx.send(record).catch((error) => {
+ *     if (error.type === 'INVALID_PRODUCER_EPOCH') console.error('fenced');
+ *     throw error;
+ *   });
+ *   await tx.abort();
+ */
+import { addTo } from '../../../support/multimap.js';
+import { variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { Fact, State } from '../../domain/state.js';
+import { fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.js';
+import type { VariantTable } from '../../domain/variants.js';
+import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
+import type { Entry } from '../../engine/interpreter.js';
+import type { Block, Location } from '../../ir/instructions.js';
+import type { ErrorTests } from '../../kafka/errors/error-tests.js';
+import type { Observer } from '../../kafka/events.js';
+import { isCanonicalName, REPEATED_ABORT } from '../../../taxonomy/index.js';
+import type { CheckContext } from '../check.js';
+import { callFrom, userSite } from '../queries/report-sites.js';
+import {
+  asksForAbortable,
+  asksForFailedSend,
+  isAboutKafka,
+  questionOf,
+  questionWithGuess,
+  seemsToAskForAbortable,
+  type Question,
+} from './tested-properties.js';
+import { onlyThrows } from '../failed-abort/unreached-abort.js';
+import {
+  judgeAbortableTest,
+  type AbortableTest,
+  type AbortHandling,
+} from '../failed-abort/abortable-tests.js';
+import { reportDeadTests } from './dead-tests.js';
+
+/** One test in the source, with all that has reached it. */
+export interface TestRecord extends Question {
+  readonly site: Site;
+  /** The test in each chain of calls that has reached it. */
+  readonly contexts: Set<Site>;
+  readonly origins: Map<Site, ErrorOrigin>;
+  readonly entries: Set<Entry | undefined>;
+  /** Set if the test reads the error that the transaction runner throws (`error`), or its `cause`. */
+  readonly ofRunner: 'error' | 'cause' | undefined;
+  /**
+   * The fields that lead from the client's error to the object that is tested: `['cause']` for
+   * `error.cause.type`.
+   */
+  readonly path: readonly string[];
+  /** It may be true for an error that reaches it, or must not be reported as dead for another reason. */
+  canBeTrue: boolean;
+  /** Some errors of the operation would pass it, whether or not they reach it. */
+  matchesSomeError: boolean;
+  /** Errors that do not come from a client's operation may reach it. */
+  seesOtherErrors: boolean;
+  /** It tests an abort's error, and another operation's too, for abortable ones. See abortable-run.ts. */
+  mayRepeatAbort: boolean;
+}
+
+/**
+ * Whether an error left one of `calls` before it was caught. In `save().catch(…)`, `save()` runs outside a
+ * `try`, where the analysis does not follow the application's own errors. The handler gets those too.
+ */
+const leftCallBeforeCatch = (calls: ReadonlySet<Site>, { site, handler }: ErrorOrigin): boolean =>
+  site.chain.some((call) => calls.has(call) && !handler?.chain.includes(call));
+
+function newRecord(question: Question, test: Term, site: Site): TestRecord {
+  const owners = ownersOf(test);
+  const isRunnerError = owners.some((owner) => owner.kind === 'term' && owner.op === 'wrapped');
+  const part = owners.some((owner) => fieldNameOf(owner) === 'cause') ? 'cause' : 'error';
+  const fields = owners.flatMap((owner) => fieldNameOf(owner) ?? []).reverse();
+
+  // `fields` is `['cause', 'type']` for `error.cause.type`. `path` drops the last one, the tested property.
+  // For the runner's error (a `wrapped` term) it also drops the first, the `cause` that holds the client's.
+  const start = isRunnerError ? 1 : 0;
+  const end = fields.at(-1) === question.property ? -1 : undefined;
+  return {
+    ...question,
+    site,
+    path: fields.slice(start, end),
+    contexts: new Set(),
+    origins: new Map(),
+    entries: new Set(),
+    ofRunner: isRunnerError ? part : undefined,
+    canBeTrue: false,
+    matchesSomeError: false,
+    seesOtherErrors: false,
+    mayRepeatAbort: false,
+  };
+}
+
+/**
+ * Whether a test can be true for some variant that reaches it. Harmless redundant tests are judged against
+ * all variants of the operation instead: a test of a flag such as `error.retriable`, and one that repeats an
+ * earlier test through another field, such as `type` after `code`.
+ */
+function canBeTrueFor(tests: ErrorTests, { facts }: State, test: Term, error: ErrorRecord): boolean {
+  // An unidentified client may really use the name that the test spells.
+  if (tests.respellingIn(test, error)) return true;
+  const { yes, no } = tests.answers(test, error);
+  const isSameTestOfOtherField = ({ term }: Fact): boolean =>
+    yes !== 0n &&
+    questionOf(term)?.property !== questionOf(test)?.property &&
+    tests.answers(term, error).yes === yes;
+  const isRedundant = (): boolean => test.op === 'field' || facts.some(isSameTestOfOtherField);
+  const variants = error.table && isRedundant() ? error.table.all : variantsOf(error);
+
+  // A guess about an earlier test must not make this one dead.
+  const guessed = facts.reduce((all, { term }) => all | tests.answers(term, error).guessed, 0n);
+  return ((variants | guessed) & ~no) !== 0n;
+}
+
+const isTestForAbortable = (tests: ErrorTests, question: Question): boolean =>
+  asksForAbortable(question) ||
+  seemsToAskForAbortable(question) ||
+  tests.declaredCategory(question.expected) === REPEATED_ABORT.neverRaised;
+
+/** Whether a test sorts the errors of an abort by something that Kafka or the client says about them. */
+function classifiesAbortError(question: Question, table: VariantTable): boolean {
+  if (table.operation !== 'abort') return false;
+  // `words` stands for a test that is known only by its name, as `isTimeout(error)` is.
+  if (question.property !== 'words' && !isAboutKafka(question)) return false;
+  if (asksForFailedSend(question, table)) return false; // the test is meant for a send's error
+  // An `instanceof` counts only with a class of KIP-1050, such as `ProducerFencedException`.
+  return question.property !== 'instanceof' || isCanonicalName(String(question.expected));
+}
+
+/**
+ * Returns an observer that records every test of an operation's error in `records`, by location, and reports
+ * the wrong ones at the end.
+ */
+export function errorChecks(context: CheckContext, records: Map<Location, TestRecord>): Observer {
+  const { interpreter, tests } = context;
+  const abortable = new Map<Site, AbortableTest>();
+  /** The entry points that pass a transaction to unknown code. */
+  const escapingEntries = new Set<Entry | undefined>();
+  const abortHandling: AbortHandling = {
+    beforeRetry: new Set(),
+    classifiers: new Set(),
+    rethrowing: new Map(),
+  };
+  const callsOutsideTry = new Set<Site>();
+  /** Where each comparison was last computed. */
+  const computedAt = new Map<Value, Site>();
+
+  /** Notes a test that only leads to a rethrow if it is true. A `!` swaps the sides of the branch. */
+  const noteRethrowingSide = (state: State, test: Value, yes: Block, no: Block): void => {
+    if (test.kind !== 'term' || test.taint === 0) return; // no test of an error
+    if (test.op === '!' && test.args[0]) noteRethrowingSide(state, test.args[0], no, yes);
+    const site = test.site ?? computedAt.get(test);
+    const handler = state.errors.find(({ bit }) => bit === test.taint)?.origins[0]?.handler;
+    if (site && onlyThrows(interpreter, yes)) addTo(abortHandling.rethrowing, site.at, handler?.at);
+  };
+
+  const recordOf = (question: Question, test: Term, site: Site): TestRecord => {
+    const record = records.get(site.at) ?? newRecord(question, test, site);
+    records.set(site.at, record);
+    record.contexts.add(site);
+    computedAt.set(test, site);
+    return record;
+  };
+
+  /** Notes that the error of an operation reaches a test. */
+  const noteTestedError = (record: TestRecord, test: Term, error: ErrorRecord, table: VariantTable): void => {
+    record.matchesSomeError ||= (table.raised & tests.answers(test, error).yes) !== 0n;
+    record.entries.add(interpreter.entry);
+    for (const origin of error.origins) record.origins.set(origin.site, origin);
+  };
+
+  const noteAbortableTest = (
+    record: TestRecord,
+    question: Question,
+    site: Site,
+    table: VariantTable,
+    origin: ErrorOrigin,
+  ): void => {
+    const test = abortable.get(site) ?? { site, question, record, origins: new Map<string, ErrorOrigin>() };
+    abortable.set(site, test);
+    test.origins.set(table.operation, origin);
+    record.mayRepeatAbort ||= test.origins.size > 1 && test.origins.has('abort');
+  };
+
+  /** Notes the calls that have tested the error of an earlier abort, on a path that aborts again. */
+  const noteRepeatedAbort = ({ errors }: State): void => {
+    for (const { table, origins } of errors) {
+      if (table?.operation !== 'abort') continue;
+      for (const { site } of origins.flatMap(({ choices }) => choices)) {
+        abortHandling.beforeRetry.add(userSite(site).caller?.at);
+      }
+    }
+  };
+
+  return {
+    branched(state, test, { yes, no }) {
+      noteRethrowingSide(state, test, yes, no);
+    },
+    operation({ session, operation, state, invocation }) {
+      if (session.isEscaped) escapingEntries.add(interpreter.entry);
+      for (let { frame } = invocation; frame; frame = frame.parent) {
+        if (!frame.isInTry) callsOutsideTry.add(frame.site);
+      }
+      if (operation === 'abort') noteRepeatedAbort(state);
+    },
+    tested(state, test, at, isBranch) {
+      const error = state.errors.find(({ bit }) => bit === test.taint);
+      const question = questionWithGuess(test, tests.guessOf(test, error));
+      const isFlagTest = fieldNameOf(test) !== undefined;
+      // A comparison is recorded where it is computed, and a flag where it is read.
+      if (!question || isBranch !== isFlagTest) return;
+
+      const site = isFlagTest ? (test.site ?? at) : at;
+      const record = recordOf(question, test, site);
+      const first = error?.origins[0];
+      // The tested value is not the error of a client's operation.
+      if (!error?.table || !first) {
+        record.seesOtherErrors = true;
+        return;
+      }
+
+      // The application's own errors may come the same way if no handler was seen, or as in
+      // `save().catch(…)`.
+      record.seesOtherErrors ||= !first.handler || leftCallBeforeCatch(callsOutsideTry, first);
+      // `words` stands for a test that is known only by its name, as `isAbortable(error)`. It may be true.
+      record.canBeTrue ||=
+        question.property === 'words' ||
+        (question.names !== 'missing' && canBeTrueFor(tests, state, test, error));
+      // A framework's error handler also gets the errors of all other routes.
+      if (isHandledForFramework(error, site)) {
+        record.seesOtherErrors = true;
+        return;
+      }
+
+      noteTestedError(record, test, error, error.table);
+      if (isTestForAbortable(tests, question)) {
+        noteAbortableTest(record, question, site, error.table, first);
+      } else if (classifiesAbortError(question, error.table)) {
+        abortHandling.classifiers.add(callFrom(first.handler, site));
+      }
+    },
+    finish() {
+      // These come first, because a test in a general classifier must not count as dead.
+      for (const test of abortable.values()) judgeAbortableTest(context, test, abortHandling);
+      reportDeadTests(context, records.values(), escapingEntries);
+    },
+  };
+}

@@ -1,0 +1,69 @@
+/*
+ * Rule: no-abortable-handling-around-abort
+ *
+ * Reports an abort that is retried after an error from which it cannot resume. A second abort elsewhere that
+ * only cleans up is allowed, unless a test for abortable errors selects it.
+ *
+ * Reported:
+ *   await tx.abort().catch(() => tx.abort());
+ * Accepted:
+ *   await tx.abort().catch(() => process.exit(1));
+ */
+import { DoubtReason } from '../../domain/doubts.js';
+import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { finalAbortVariants } from '../../kafka/errors/effects.js';
+import { relationOf } from '../../kafka/errors/error-relations.js';
+import { certainOrAssumedOrigins, reportError, type Check } from '../check.js';
+import { silenceReasonAt } from '../silence-reason.js';
+import { CleanUpAborts } from '../queries/clean-up-aborts.js';
+import { assumedBranchOf } from '../error-tests/never-true.js';
+import { repetitionOf } from '../queries/report-sites.js';
+
+/** Undecided tests of a counter or a flag, as opposed to tests of the error. */
+const STATE_TESTS = DoubtReason.Progress | DoubtReason.SharedFlag;
+
+export const abortLoop: Check = (context) => {
+  const cleanUps = new CleanUpAborts();
+  const suspects: { readonly error: ErrorRecord; readonly origin: ErrorOrigin; readonly abort: Site }[] = [];
+  /** The aborts that are the first one on some path. Any other only ever repeats an abort. */
+  const firstAborts = new Set<Site>();
+  return {
+    operation(event) {
+      if (event.operation !== 'abort') return;
+      if (!['aborting', 'aborted'].includes(event.session.phase)) firstAborts.add(event.site);
+      for (const error of event.state.errors) {
+        if (!error.table || relationOf(error, event) !== 'retry') continue;
+        const final = finalAbortVariants(error.table);
+        // If no error of this abort can be resumed, a second abort is wrong whichever errors an undecided
+        // test lets through.
+        const ignoredDoubts = final === error.table.raised ? DoubtReason.ErrorTest | STATE_TESTS : 0;
+        for (const origin of certainOrAssumedOrigins(error, final, ignoredDoubts)) {
+          suspects.push({ error, origin, abort: event.site });
+        }
+      }
+    },
+    exit(exit) {
+      cleanUps.note(context.interpreter, context.fates, exit, exit.state.errors);
+    },
+    finish() {
+      for (const { error, origin, abort } of suspects) {
+        // A flag may restrict an abort to the paths on which it is the first.
+        const mayBeFirst = [...firstAborts].some(({ at }) => at === abort.at);
+        if (mayBeFirst && (origin.doubt?.reasons ?? 0) & STATE_TESTS) continue;
+        // Clean-up, as in a shared `catch`, is another call than the failed abort, and the first abort on
+        // some path. An abort behind a test that is never true (`assumedBranchOf`) was written as a retry.
+        const mayCleanUp = origin.site !== abort && firstAborts.has(abort) && !assumedBranchOf(origin);
+        reportError(context, origin, {
+          kind: 'abort-loop',
+          detail: 'repeated',
+          site: repetitionOf(context.interpreter, error, origin, abort),
+          offender: abort,
+          related: abort,
+          unless: () =>
+            mayCleanUp && cleanUps.has(abort) ? silenceReasonAt(abort, 'clean-up-abort') : undefined,
+        });
+      }
+    },
+  };
+};

@@ -1,0 +1,114 @@
+/*
+ * Rule: no-abortable-handling-around-abort
+ *
+ * Reports a test for abortable errors that only the errors of an abort reach. error-checks.ts collects the
+ * tests. If the test is in a classifier that also serves other operations, or that selects the errors after
+ * which the abort is resumed, it is reported only if it leads to a second abort.
+ *
+ * Reported:
+ *   await tx.abort().catch((error) => {
+ *     if (error.name === 'TransactionAbortableException') return tx.abort();
+ *     throw error;
+ *   });
+ * Accepted:
+ *   await tx.abort();
+ */
+import type { ErrorOrigin } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { Interpreter } from '../../engine/interpreter.js';
+import type { Location } from '../../ir/instructions.js';
+import { reportError, type CheckContext } from '../check.js';
+import { callFrom, userSite } from '../queries/report-sites.js';
+import { seemsToAskForAbortable, type Question } from '../error-tests/tested-properties.js';
+import { hasSecondAbort, useOfCurriedHandler } from './unreached-abort.js';
+import { quotedPartsOf } from '../error-tests/dead-tests.js';
+import type { TestRecord } from '../error-tests/error-checks.js';
+
+/** A test for abortable errors, in one calling context. */
+export interface AbortableTest {
+  readonly site: Site;
+  readonly question: Question;
+  readonly record: TestRecord;
+  /** One origin for each operation whose errors reach it. */
+  readonly origins: Map<string, ErrorOrigin>;
+}
+
+/** What the handlers do with the errors of aborts, apart from testing for abortable ones. */
+export interface AbortHandling {
+  /**
+   * The calls of functions that tested an abort's error before the abort was retried. They are keyed by
+   * location, so all levels of a recursion count as one call.
+   */
+  readonly beforeRetry: Set<Location | undefined>;
+  /**
+   * The calls from a handler to a classifier, that is, to code that also tests for Kafka errors other than
+   * abortable ones.
+   */
+  readonly classifiers: Set<Site>;
+  /** For each test, the handlers in which it only leads to a rethrow if it is true. */
+  readonly rethrowing: Map<Location, Set<Location | undefined>>;
+}
+
+/** The errors of operations other than an abort that reach a test, in any calling context. */
+const otherOriginsOf = ({ record }: AbortableTest): ErrorOrigin[] =>
+  [...record.origins.values()].filter(({ call }) => call?.table.operation !== 'abort');
+
+/** Whether a test is in a call that has examined an abort's error before the abort was retried. */
+const precedesAbortRetry = ({ site }: AbortableTest, { beforeRetry }: AbortHandling): boolean =>
+  beforeRetry.has(userSite(site).caller?.at);
+
+/**
+ * Whether a test is a harmless part of a general classifier. It is if no second abort follows, or if errors
+ * that really occur lead to the second abort, which then resumes the first.
+ */
+function isInHarmlessClassifier(
+  interpreter: Interpreter,
+  test: AbortableTest,
+  origin: ErrorOrigin,
+  handling: AbortHandling,
+): boolean {
+  const call = callFrom(origin.handler, test.site);
+  if (!handling.classifiers.has(call)) return false;
+
+  const isShared = otherOriginsOf(test).length > 0;
+  const isInHelper = call !== test.site;
+  if (precedesAbortRetry(test, handling)) return isShared || isInHelper;
+  return isShared && !hasSecondAbort(interpreter, origin, test.site);
+}
+
+export function judgeAbortableTest(
+  context: CheckContext,
+  test: AbortableTest,
+  handling: AbortHandling,
+): void {
+  const { site, question, record, origins } = test;
+  const origin = origins.get('abort');
+  // Skip the test unless, in this calling context, the errors of an abort are the only ones that reach it.
+  if (!origin?.call || origins.size > 1) return;
+
+  const others = otherOriginsOf(test);
+  const isShared = others.length > 0;
+  // A retry helper that also serves the commit may test for an abortable error in order to rethrow it.
+  const isInSharedHandler = others.some(({ handler }) => handler?.at === origin.handler?.at);
+  if (isInSharedHandler && handling.rethrowing.get(site.at)?.has(origin.handler?.at)) return;
+
+  if (isInHarmlessClassifier(context.interpreter, test, origin, handling)) {
+    // The extra run in abortable-run.ts shows whether an abortable error would reach the second abort too.
+    if (precedesAbortRetry(test, handling) || isInSharedHandler) record.mayRepeatAbort = true;
+    // Keep dead-tests.ts from reporting the test just because only an abort uses the classifier so far.
+    if (!isShared) record.canBeTrue = true;
+    return;
+  }
+
+  const handlerUse = useOfCurriedHandler(context.interpreter, origin);
+  const withoutChoices = { ...origin, choices: [] };
+  reportError(context, withoutChoices, {
+    kind: 'abortable-test',
+    detail: isShared || handlerUse ? 'shared' : 'own',
+    site: handlerUse ?? callFrom(origin.handler, site),
+    offender: site,
+    isGuessed: seemsToAskForAbortable(question),
+    // `error.abortable === true` is a check for `abortable`.
+    quoted: quotedPartsOf(question.expected === true ? { ...question, expected: undefined } : question),
+  });
+}

@@ -1,0 +1,191 @@
+/*
+ * Rule: no-unguarded-abort
+ *
+ * Reports an abort whose failure hides the error that led to it.
+ * The code that would have received the original error receives the abort's error instead.
+ *
+ * Reported:
+ *   try { await tx.send(record); } catch (error) { await tx.abort(); throw error; }
+ * Accepted:
+ *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
+ */
+import { isTimeout } from '../../../taxonomy/index.js';
+import { profileOf } from '../../../clients/index.js';
+import { addTo } from '../../../support/multimap.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import { contains, isWithin, type Site } from '../../domain/sites.js';
+import { maskOf, rowsIn, without } from '../../domain/variants.js';
+import { errorsIn } from '../../engine/errors/error-flow.js';
+import type { Exit } from '../../engine/interpreter.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
+import { hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.js';
+import { callFrom } from '../queries/report-sites.js';
+
+/** Where an error ends up: a handler, an unknown call, or `caller` for the caller of the entry point. */
+type Recipient = Site | 'caller';
+
+/** An error that has led to an abort, on a path that has left its entry point. */
+interface AbortCause {
+  readonly abort: Site;
+  readonly error: ErrorRecord;
+  readonly origin: ErrorOrigin;
+  readonly recipient: Recipient | undefined;
+}
+
+/** A failed abort whose error has gone where the original error has not. */
+interface Suspect {
+  readonly abort: Site;
+  /** The recipient of the abort's error. */
+  readonly recipient: Recipient;
+  readonly abortOrigin: ErrorOrigin;
+  readonly original: ErrorOrigin;
+}
+
+/**
+ * Whether a handler has thrown something else in place of a Kafka error, as in
+ * `catch { throw new Error('failed'); }`. An application's error has a `thrownAs` from the start.
+ */
+const wasSubstituted = ({ thrownAs, table }: ErrorRecord): boolean =>
+  thrownAs !== undefined && table !== undefined;
+
+/** Whether the entry point returns normally, and no other code gets to see the error. */
+const isDropped = ({ error, recipient }: AbortCause, { kind }: Exit): boolean =>
+  kind === 'return' && recipient !== 'caller' && !has(error, Status.Surfaced);
+
+/** Whether other code has got the original error, as with `done(error)`, whatever became of the abort. */
+const isPassedOnAnyway = ({ error, recipient }: AbortCause): boolean =>
+  recipient !== undefined && has(error, Status.Surfaced);
+
+/**
+ * Whether KIP-1050 answers each of these errors with an abort. If that abort fails, the caller needs its
+ * error: after the original one, it would keep the producer.
+ *
+ *   if (error.name === 'TransactionAbortableException') await producer.abortTransaction();
+ *   throw error;
+ */
+function needsOnlyAbort({ table }: ErrorRecord, { mask }: ErrorOrigin): boolean {
+  if (!table || !profileOf(table.client).isJavaPort) return false;
+  const others = [...rowsIn(table, without(mask, maskOf(table, 'producer-abortable')))];
+  return others.every((row) => isTimeout(row) && table.operation === 'send');
+}
+
+/** @param resultTaint - The taint of the value that the entry point returns or throws. */
+const recipientOf = (error: ErrorRecord, resultTaint: number): Recipient | undefined =>
+  resultTaint & error.bit ? 'caller' : error.recipient;
+
+function abortCauseOf(error: ErrorRecord, resultTaint: number): AbortCause | undefined {
+  const { abort } = error;
+  const [origin] = certainOrigins(error);
+  // An error from before the transaction has not led to its abort.
+  if (!abort || !origin || has(error, Status.Restarted)) return undefined;
+  return { abort, error, origin, recipient: recipientOf(error, resultTaint) };
+}
+
+/*
+ * Compares two kinds of paths. Those on which an abort fails show who receives its error. Those on which it
+ * succeeds show whether that recipient would have received the original error.
+ */
+export const unguardedAbort: Check = ({ interpreter, report }) => {
+  /** For each abort that has run, the handler that had caught an error before it, if any. */
+  const handlers = new Map<Site, Site | undefined>();
+  /** The aborts after which a path begins the transaction again. */
+  const retried = new Set<Site>();
+  /** For each abort, where the original error ends up if the abort succeeds. */
+  const recipientsOfOriginal = new Map<Site, Set<Recipient>>();
+  /** For each abort, where an error ends up that the program throws instead of the original one. */
+  const recipientsOfSubstitute = new Map<Site, Set<Recipient>>();
+  /** For each abort, the handlers that drop the original error in the end. */
+  const droppingHandlers = new Map<Site, Set<Recipient>>();
+  const suspects: Suspect[] = [];
+
+  function noteSuccessfulAbort(cause: AbortCause, exit: Exit): void {
+    const { abort, error, recipient } = cause;
+    if (!recipient) return;
+
+    if (isDropped(cause, exit)) addTo(droppingHandlers, abort, recipient);
+    else if (wasSubstituted(error)) addTo(recipientsOfSubstitute, abort, recipient);
+    else addTo(recipientsOfOriginal, abort, recipient);
+  }
+
+  function noteFailedAbort(cause: AbortCause, abortError: ErrorRecord, resultTaint: number): void {
+    const recipient = recipientOf(abortError, resultTaint);
+    if (!recipient) return;
+    // Both errors arrive together, as with `throw new AggregateError([error, abortError])`.
+    if (recipient === cause.recipient) return;
+    if (isPassedOnAnyway(cause)) return;
+    if (certainOrigins(cause.error).every((origin) => needsOnlyAbort(cause.error, origin))) return;
+
+    const { abort, origin: original } = cause;
+    for (const abortOrigin of certainOrigins(abortError)) {
+      if (abortOrigin.site === abort) suspects.push({ abort, recipient, abortOrigin, original });
+    }
+  }
+
+  /**
+   * Whether the code that gets the abort's error gets the original, or a substitute, if the abort succeeds.
+   */
+  function recipientNeedsOriginal({ abort, recipient }: Suspect): boolean {
+    if (recipientsOfOriginal.get(abort)?.has(recipient)) return true;
+    // `throw new Error('gave up')` after the last attempt says less than the abort's error does.
+    if (retried.has(abort)) return false;
+    return recipientsOfSubstitute.get(abort)?.has(recipient) === true;
+  }
+
+  /**
+   * Whether the known caller drops the original error, but the function has other callers that may need it.
+   */
+  function otherCallerMayNeedOriginal({ abort, recipient }: Suspect): boolean {
+    if (recipient === 'caller' || !droppingHandlers.get(abort)?.has(recipient)) return false;
+
+    const handler = handlers.get(abort);
+    if (handler?.at.file !== interpreter.project.linted.file) return false;
+    const fn = namedFunctionAround(interpreter, handler);
+    if (!fn) return false;
+
+    const isDroppedByCaller = !recipient.chain.some(({ at }) => contains(fn.at, at));
+    return isDroppedByCaller && hasUnseenCallers(interpreter, fn, handlers.keys());
+  }
+
+  function reportSuspect({ abort, recipient, abortOrigin, original }: Suspect): void {
+    const handler = handlers.get(abort);
+    // In `producer.abortTransaction(5000, (abortError) => done(abortError ?? error))`, the callback has to
+    // change, so the report is at the abort itself.
+    const isPassedOnByCallback = recipient !== 'caller' && isWithin(recipient, abort);
+    reportError({ report }, abortOrigin, {
+      kind: 'unguarded-abort',
+      site: isPassedOnByCallback ? abort : callFrom(handler, abort),
+      offender: abort,
+      related: original.site,
+      earlier: { ...original, handler, choices: [] },
+    });
+  }
+
+  return {
+    operation({ operation, state, site }) {
+      if (operation === 'begin') {
+        for (const { abort } of state.errors) if (abort) retried.add(abort);
+      } else if (operation === 'abort' && !handlers.get(site)) {
+        handlers.set(site, state.errors[0]?.origins[0]?.handler);
+      }
+    },
+    exit(exit) {
+      const { state, value } = exit;
+      const resultTaint = errorsIn(interpreter, state, [value], 'all');
+      const abortError = state.errors.find(({ table }) => table?.operation === 'abort');
+
+      for (const error of state.errors) {
+        if (error === abortError) continue;
+        const cause = abortCauseOf(error, resultTaint);
+        if (!cause) continue;
+
+        if (abortError) noteFailedAbort(cause, abortError, resultTaint);
+        else noteSuccessfulAbort(cause, exit);
+      }
+    },
+    finish() {
+      for (const suspect of suspects) {
+        if (recipientNeedsOriginal(suspect) || otherCallerMayNeedOriginal(suspect)) reportSuspect(suspect);
+      }
+    },
+  };
+};

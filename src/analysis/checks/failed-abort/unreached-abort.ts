@@ -1,0 +1,73 @@
+/*
+ * An abort never raises an abortable error, so the engine never executes a handler's branch for one. This
+ * file inspects the IR of the handler instead.
+ */
+import { JAVA_ABORT } from '../../../clients/java-methods.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
+import { contains, type Site } from '../../domain/sites.js';
+import { isLogCall } from '../../engine/calls/escalation.js';
+import type { Interpreter } from '../../engine/interpreter.js';
+import type { Block, Location } from '../../ir/instructions.js';
+import { allInstructionsOf } from '../../ir/uses.js';
+import { functionAround, userSite } from '../queries/report-sites.js';
+
+const ABORTS: readonly string[] = ['abort', JAVA_ABORT];
+
+/**
+ * Whether the handler of an abort's error may abort again: it or a function on the way to `test` has an abort
+ * call, or it is in a loop that repeats the abort but not the begin.
+ */
+export function hasSecondAbort(
+  { project }: Interpreter,
+  { site: abort, handler, begin }: ErrorOrigin,
+  test: Site,
+): boolean {
+  const functions = handler && project.moduleOf(handler.at.file)?.functions;
+  if (!handler || !functions) return false;
+  const code = functions
+    .filter(({ at }) => contains(at, handler.at) || contains(handler.at, at))
+    .flatMap(allInstructionsOf);
+
+  // The handler calls an abort, or the function through which the first abort was made.
+  const calls = code.filter((instruction) => instruction.op === 'call');
+  const callsToAbort = calls.filter((call) => abort.chain.some(({ at }) => at === call.at));
+  const names = [...ABORTS, ...callsToAbort.flatMap(({ path }) => path.slice(-1))];
+  if (calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? ''))) {
+    return true;
+  }
+
+  // A function between the handler and the test mentions an abort.
+  const helpers = test.chain
+    .slice(handler.chain.length)
+    .map(({ at }) => project.moduleOf(at.file)?.functions.findLast((fn) => contains(fn.at, at)));
+  if (helpers.some((fn) => ABORTS.some((name) => fn?.names.has(name)))) return true;
+
+  // A loop around the handler repeats the abort, but not the begin.
+  const leadsTo = (site: Site | undefined, place: Location): boolean =>
+    site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
+  const loops = code.filter((instruction) => instruction.op === 'repeat');
+  return loops.some(({ at }) => contains(at, handler.at) && leadsTo(abort, at) && !leadsTo(begin, at));
+}
+
+/**
+ * If the handler is the result of a factory, as in `.catch(ignoring(name))`, the call that installs it. The
+ * mistake is in that call, since the factory may serve other errors too.
+ */
+export function useOfCurriedHandler(interpreter: Interpreter, { handler }: ErrorOrigin): Site | undefined {
+  const functions = handler && interpreter.project.moduleOf(handler.at.file)?.functions;
+  // The handler must be a function that something calls, and not a `catch` block.
+  if (!handler?.caller || !functions?.some(({ at }) => at === handler.at)) return undefined;
+  const use = userSite(handler.caller);
+  const factory = functionAround(interpreter, handler.at);
+  return factory && !use.chain.some(({ at }) => contains(factory, at)) ? use : undefined;
+}
+
+/** Whether a branch throws, and at most logs or creates an error before. */
+export function onlyThrows(interpreter: Interpreter, { instructions, terminator }: Block): boolean {
+  const isQuiet = instructions.every(
+    (code) => code.op !== 'call' || code.isThrown === true || isLogCall(interpreter, code),
+  );
+  if (!isQuiet) return false;
+  if (terminator.op === 'jump') return onlyThrows(interpreter, terminator.target);
+  return terminator.op === 'throw';
+}

@@ -1,0 +1,33 @@
+/*
+ * Rule: require-application-recoverable-path
+ *
+ * Reports a promise that is returned without `await`, so that its error bypasses a `catch` that recovers.
+ * That `catch` is executed once, to see whether it would have recovered.
+ *
+ * Reported:
+ *   try { return transact(record); }
+ *   catch (error) { producer = await connectProducer(); throw error; }
+ * Accepted:
+ *   try { return await transact(record); }
+ *   catch (error) { producer = await connectProducer(); throw error; }
+ */
+import { reportError, type Check } from '../check.js';
+import { isClosed, suspectsOf } from './recovery-suspects.js';
+
+export const bypassedRecovery: Check = (context) => ({
+  finish() {
+    const suspects = suspectsOf(context);
+    for (const suspect of suspects.all.filter((kept) => !isClosed(kept))) {
+      const { origin, recovered } = suspect;
+      // The `return` without `await` through which this operation's error skips a `catch` that recovers.
+      const bypass = suspects.bypasses.byOperation.get(origin.site);
+      if (!bypass || !suspects.confirm(suspect, recovered)) continue;
+      reportError(context, origin, {
+        kind: 'swallowed',
+        detail: 'unawaited',
+        site: bypass.call,
+        related: bypass.handler,
+      });
+    }
+  },
+});

@@ -1,0 +1,57 @@
+/*
+ * Finds the handlers that would recover, but never get the error, because their `try` returns a promise
+ * without `await`:
+ *
+ *   try { return transact(record); } catch (error) { await renew(); throw error; }
+ */
+import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
+import type { Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import { unusableVariants } from '../../../kafka/errors/effects.js';
+import type { Observer } from '../../../kafka/events.js';
+import { isInTransaction, soleError } from './recoveries.js';
+
+export interface Bypass {
+  /** The call whose promise is returned. */
+  readonly call: Site;
+  readonly handler: Site;
+}
+
+/** The variants for which a handler keeps the producer. `states` lacks the paths that exit the process. */
+function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord): bigint {
+  return states
+    .filter((state) => !(state.marks & STOPPED) && !state.sessionOf(producer)?.isClosed)
+    .flatMap(({ errors }) =>
+      errors.filter((error) => error.bit === bit && !has(error, Status.ClosedOrReplaced)),
+    )
+    .flatMap(({ origins }) => origins)
+    .reduce((variants, { mask }) => variants | mask, 0n);
+}
+
+export class BypassedHandlers {
+  /**
+   * For each failed operation, the recovering handler that its error bypasses. Undefined if the handler does
+   * not recover.
+   */
+  readonly byOperation = new Map<Site, Bypass | undefined>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  readonly bypassed: Required<Observer>['bypassed'] = (state, call, handler, runHandler) => {
+    const error = soleError(state);
+    if (!error?.table || !isInTransaction(error) || has(error, Status.ClosedOrReplaced)) return;
+
+    const newOrigins = error.origins.filter(({ site }) => !this.byOperation.has(site));
+    if (newOrigins.length === 0) return;
+
+    const kept = keptVariantsIn(runHandler(), error);
+    for (const { site, mask } of newOrigins) {
+      // If the step budget is used up, the handler's paths just end, which would look like an exit.
+      const recovers =
+        this.interpreter.stepsLeft > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
+      this.byOperation.set(site, recovers ? { call, handler } : undefined);
+    }
+  };
+}

@@ -1,0 +1,124 @@
+/*
+ * Decides whether other code could notice that a producer was closed. A service may close its producer on
+ * purpose, fail its health check, and wait to be restarted:
+ *
+ *   catch (error) { await producer.disconnect(); isHealthy = false; }
+ */
+import { looksLikeConnectionEvent } from '../../../name-guesses/clients.js';
+import { lazy } from '../../../../support/memoize.js';
+import type { ErrorOrigin } from '../../../domain/errors.js';
+import type { Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { fieldNameOf, Flag, hasFlag, constantTextOf, untyped, type Value } from '../../../domain/values.js';
+import { isArgument } from '../../../engine/entry-points/invoke.js';
+import type { Interpreter, Invocation } from '../../../engine/interpreter.js';
+import { reactionsTo } from '../../../engine/errors/reactions.js';
+import { hasWrites } from '../../../engine/calls/skipped-effects.js';
+import { concernsOnlyConsumer } from '../../../engine/calls/polled-consumers.js';
+import { isRelevant } from '../../../engine/calls/relevant-calls.js';
+import type { Location } from '../../../ir/instructions.js';
+import type { Observer } from '../../../kafka/events.js';
+import { useOfClientMember } from '../../queries/client-members.js';
+import { isExportedOrReturned } from '../../queries/exits.js';
+import { producerKeyOf } from '../../queries/report-sites.js';
+import { overlap } from '../../../domain/variants.js';
+
+/** The clients' members that tell whether a producer is connected. */
+const STATUS_MEMBERS: readonly string[] = ['isConnected', 'closed', 'DISCONNECT'];
+
+const isConnectionEvent = (event: Value): boolean =>
+  looksLikeConnectionEvent(constantTextOf(event) ?? fieldNameOf(event) ?? '');
+
+/** Whether a listener is known not to use a client, write shared state or end the process. */
+const isPassive = (interpreter: Interpreter, listener: Value): boolean =>
+  listener.kind === 'closure' &&
+  !listener.fn.names.has('process') &&
+  !isRelevant(interpreter, listener) &&
+  !hasWrites(interpreter, listener);
+
+/** Its answers are final once all entry points have run. */
+export class CloseWatchers {
+  /** The listener for each producer's connection, by the place where the producer is created. */
+  readonly #listenedTo = new Map<string, Site>();
+  /** For each failed operation, the library calls and shared stores on its paths, with their variants. */
+  readonly #effects = new Map<Site, Map<Site, bigint>>();
+  /**
+   * The calls and stores that cannot signal a failure: those that also run after a success, calls on a
+   * parameter (`response.send()`), and calls that compute an argument (`format` in `log(format(error))`).
+   */
+  readonly #nonSignals = new Set<Site>();
+  /** Where the time is stored after a commit, so that a watchdog can see that the commits have stopped. */
+  #heartbeat: Site | undefined;
+
+  readonly #statusRead = lazy(() => useOfClientMember(this.interpreter, STATUS_MEMBERS));
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  #addEffect({ isOnSuccessPath, errors: [error] }: State, effect: Site): void {
+    if (isOnSuccessPath) this.#nonSignals.add(effect);
+    if (!error || this.#nonSignals.has(effect)) return;
+    for (const { site, mask } of error.origins) {
+      const effects = this.#effects.get(site) ?? new Map<Site, bigint>();
+      this.#effects.set(site, effects.set(effect, mask | (effects.get(effect) ?? 0n)));
+    }
+  }
+
+  #noteListener(producer: Value, { site, args: [event, listener] }: Invocation): void {
+    if (event && listener && isConnectionEvent(event) && !isPassive(this.interpreter, listener)) {
+      this.#listenedTo.set(producerKeyOf(untyped(producer)), site);
+    }
+  }
+
+  readonly observer = {
+    called: ({ name, producer, invocation }) => {
+      if (name === 'on' || name === 'once') this.#noteListener(producer, invocation);
+    },
+    // The Java client's API has no events, but a wrapper may: `producer.on('close', () => process.exit(1))`.
+    listened: (call) => {
+      this.#noteListener(call.receiver, call);
+    },
+    calledUnknown: (callee, call) => {
+      const { state, site, code } = call;
+      if (code?.isOperand === true || isArgument(callee)) this.#nonSignals.add(site);
+      if (state.errors.length > 0 && concernsOnlyConsumer(this.interpreter, callee, call)) {
+        this.#nonSignals.add(site);
+      }
+    },
+    escaped: (state, _values, site) => {
+      this.#addEffect(state, site);
+    },
+    storedShared: (state, value, site) => {
+      this.#addEffect(state, site);
+      if (hasFlag(value, Flag.Volatile) && state.sessions.some(({ phase }) => phase === 'committed')) {
+        this.#heartbeat = site;
+      }
+    },
+  } satisfies Observer;
+
+  /** A listener that may complete a recovery when the producer connects or disconnects. */
+  listenerOf(producer: Value): Site | undefined {
+    return this.#listenedTo.get(producerKeyOf(untyped(producer)));
+  }
+
+  /** An unknown call or a shared write that follows a failure, and that may signal it. */
+  #signalAfter(origin: ErrorOrigin): Site | undefined {
+    const store = reactionsTo(this.interpreter, origin).find(({ kind }) => kind === 'store');
+    if (store) return store.site;
+
+    for (const [effect, mask] of this.#effects.get(origin.site) ?? []) {
+      if (overlap(mask, origin.mask) && !this.#nonSignals.has(effect)) return effect;
+    }
+    return undefined;
+  }
+
+  /** Where other code may notice the close, if anywhere. */
+  watcherOf(producer: Value, origin: ErrorOrigin): Site | Location | undefined {
+    const signal = this.#signalAfter(origin) ?? this.#heartbeat;
+    if (signal) return signal;
+    if (!isExportedOrReturned(this.interpreter, producer)) return this.#statusRead();
+
+    // Any code that gets the producer may test it, so name its creation, or else the failed call.
+    const creation = producer.kind === 'term' ? producer.site : undefined;
+    return creation ?? origin.site;
+  }
+}

@@ -1,0 +1,477 @@
+/*
+ * Says what becomes of the producer after an error. One path cannot show that: a listener, the next call or
+ * another path through an undecided test may recover. The checks, the notes, `explain` and the fixes ask
+ * here. An ESLint restriction keeps them from reading a path's reactions or its `STOPPED` mark themselves.
+ */
+import { DoubtReason } from '../../../domain/doubts.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.js';
+import { contentsOf, type HeapObject } from '../../../domain/heap.js';
+import { looksLikeProducerRecovery, looksLikeRestart } from '../../../name-guesses/recovery.js';
+import type { Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { fieldNameOf, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
+import { isSubset, without } from '../../../domain/variants.js';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
+import { isArgument } from '../../../engine/entry-points/invoke.js';
+import { failureListenersOf } from '../../../engine/entry-points/workers.js';
+import type { Entry, Exit, Interpreter } from '../../../engine/interpreter.js';
+import { refillsOf } from '../../../engine/collections/queues.js';
+import { reactionsTo } from '../../../engine/errors/reactions.js';
+import { STOPPED, stoppingCallsOf } from '../../../engine/entry-points/second-call.js';
+import type { IrFunction } from '../../../ir/instructions.js';
+import { mayBeTested } from '../../../ir/uses.js';
+import type { Observer, OperationEvent } from '../../../kafka/events.js';
+import { isOnProducer } from '../../../kafka/errors/error-relations.js';
+import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
+import { callerInBaseClass } from './base-class-callers.js';
+import { CloseWatchers } from './close-watchers.js';
+import { FailureSignals } from './failure-signals.js';
+import { FatalAborts } from './fatal-aborts.js';
+import { isKeptAfterCall, type Ending, type Fate, type ExplainedFate } from './fate.js';
+import { Lifetimes } from './lifetimes.js';
+import { isRecoveryInTime, recoversBeforeReuse, variantsWhere } from './next-uses.js';
+import {
+  eventsAfter,
+  silenceReasonFor,
+  holderCallsAfter,
+  possibleExitAfter,
+  recoveryOf,
+} from './path-effects.js';
+import type { Defect } from './producer-defects.js';
+import { ProducerUses, type ProducerUse } from './producer-uses.js';
+import { ReadinessFlags } from './readiness-flags.js';
+import { Reconnects } from './reconnects.js';
+import { recoveringTaskCallerIn } from './task-callers.js';
+import { UnseenEffects } from './unseen-effects.js';
+
+/** A generator is not executed. It may close each producer that it has yielded, and yield a new one. */
+function generatorOf(producer: Value): IrFunction | undefined {
+  for (const owner of ownersOf(producer)) {
+    if (owner.kind === 'closure' && owner.fn.isGenerator) return owner.fn;
+  }
+  return undefined;
+}
+
+/**
+ * Whether a path has taken a producer out of a shared list, as `idle.pop()` does, and nothing holds it now.
+ */
+function wasTakenFromPool(state: State, producer: Value): boolean {
+  const holds = (object: HeapObject | undefined): boolean => contentsOf(object).includes(producer);
+  const holders = [...state.shared].filter(([, object]) => holds(object));
+  return (
+    holders.length > 0 &&
+    holders.every(([address, { kind }]) => kind === 'list' && !holds(state.get(address))) &&
+    ![...state.heap.values()].some(holds)
+  );
+}
+
+const isNextBegin = ({ time, kind }: ProducerUse): boolean => time === 'next-call' && kind === 'reuses';
+
+const isImmediateStop = ({ time, kind }: ProducerUse): boolean => time === 'at-once' && kind === 'stops';
+
+/** Whether a write stores a boolean, or a value that is derived from an error. */
+function storesFlagOrError({ kind, value }: Reaction): boolean {
+  if (kind !== 'store' || !value) return false;
+  return value.kind === 'constant' ? typeof value.value === 'boolean' : value.taint !== 0;
+}
+
+/** Whether an effect gives the error to a parameter, as `next(error)` does. */
+const passesErrorToParameter = ({ callee, value }: Reaction): boolean =>
+  Boolean(callee && value?.taint && nameIn(untyped(callee), 'parameter'));
+
+/** Its answers about all paths are final once all entry points have run. */
+export class Fates {
+  readonly #aborts: FatalAborts;
+  readonly #uses: ProducerUses;
+  readonly #watchers: CloseWatchers;
+  readonly #signals: FailureSignals;
+  readonly #reconnects: Reconnects;
+  /** The errors that a queue's worker has passed to the code that added its task. */
+  readonly #taskErrors = new Set<ErrorRecord>();
+  /** The entry point out of which each error is thrown. */
+  readonly #thrownFrom = new Map<ErrorRecord, Entry>();
+  readonly #readiness: ReadinessFlags;
+
+  readonly lifetimes: Lifetimes;
+  readonly unseenEffects: UnseenEffects;
+  /** These get the events of an entry point's first call only. */
+  readonly observers: readonly Observer[];
+  /** This one gets the events of the second call too. */
+  readonly observerOfBothCalls: Observer;
+
+  constructor(private readonly interpreter: Interpreter) {
+    this.#aborts = new FatalAborts(interpreter.coverage);
+    this.#uses = new ProducerUses(interpreter);
+    this.#signals = new FailureSignals(interpreter);
+    this.#reconnects = new Reconnects(interpreter);
+    this.#watchers = new CloseWatchers(interpreter);
+    this.#readiness = new ReadinessFlags(interpreter);
+    this.lifetimes = new Lifetimes(interpreter);
+    this.unseenEffects = new UnseenEffects(interpreter);
+    this.observers = [
+      this.#aborts,
+      this.#watchers.observer,
+      this.#signals,
+      this.#reconnects,
+      this.#readiness,
+      this.lifetimes,
+      this.unseenEffects.observer,
+      { exit: this.#noteExit },
+    ];
+    this.observerOfBothCalls = this.#uses.observer;
+  }
+
+  readonly #noteExit = ({ entry, state, kind }: Exit): void => {
+    for (const error of state.errors) {
+      if (kind === 'throw') this.#thrownFrom.set(error, entry);
+      if (behaviourOf(entry).passesErrorsOn) this.#taskErrors.add(error);
+    }
+  };
+
+  #recovers(error: ErrorRecord, origin: ErrorOrigin): 'yes' | 'may' | 'no' {
+    const hasStored = reactionsTo(this.interpreter, origin).some(({ kind }) => kind === 'store');
+    return recoversBeforeReuse(this.#uses.after(origin), error, origin, hasStored);
+  }
+
+  #nextCallDoes(kind: ProducerUse['kind'], error: ErrorRecord, origin: ErrorOrigin): boolean {
+    return this.#uses
+      .after(origin)
+      .some((use) => use.error === error && use.time === 'next-call' && use.kind === kind);
+  }
+
+  /** The recovery that a later call, a later iteration or the other side of a test makes. */
+  #laterRecovery(origin: ErrorOrigin): SilenceReason | undefined {
+    const uses = this.#uses.after(origin);
+    const siteOf = (wanted: ProducerUse['kind']): Site | undefined =>
+      uses.find(({ kind }) => kind === wanted)?.site;
+
+    const replacement = siteOf('replaces');
+    if (replacement) return silenceReasonAt(replacement, 'replaces');
+    const stop = siteOf('stops');
+    if (stop) return silenceReasonAt(stoppingCallsOf(this.interpreter).get(origin.site) ?? stop, 'stops');
+    const close = siteOf('closes');
+    if (close) return silenceReasonAt(close, 'closes');
+
+    // What remains is a next call that does nothing because of the failure.
+    const [reaction] = reactionsTo(this.interpreter, origin);
+    return silenceReasonAt(reaction?.site ?? origin.handler ?? origin.site, 'refuses-next');
+  }
+
+  /**
+   * The recovery that a path skips because another call is already making it: the path has tested a shared
+   * flag, as in `if (isReconnecting) return`, and other paths recover from the same variants.
+   */
+  #recoveryInProgress(origin: ErrorOrigin): SilenceReason | undefined {
+    const isBehindFlag = ((origin.doubt?.reasons ?? 0) & DoubtReason.SharedFlag) !== 0;
+    if (!isBehindFlag) return undefined;
+    const recovered = variantsWhere(this.#uses.after(origin), isRecoveryInTime);
+    return isSubset(origin.mask, recovered) ? this.#laterRecovery(origin) : undefined;
+  }
+
+  /**
+   * Code that the error's path does not execute, and that may recover.
+   *
+   * @param event - An event that the failure emits, and whose listener is assumed to recover.
+   */
+  #recoveryElsewhere(
+    error: ErrorRecord,
+    origin: ErrorOrigin,
+    event: Reaction | undefined,
+  ): SilenceReason | undefined {
+    const { interpreter } = this;
+    const { producer } = error;
+    const entry = this.#thrownFrom.get(error);
+    const isTaskError = this.#taskErrors.has(error);
+    const isClosed = has(error, Status.ClosedOrReplaced);
+    return (
+      silenceReasonAt(this.#aborts.endsProgram(error.abort) && error.abort, 'fatal-abort') ??
+      silenceReasonFor(interpreter, origin, event) ??
+      silenceReasonAt(entry && callerInBaseClass(interpreter, entry)?.at, 'base-class') ??
+      silenceReasonAt(generatorOf(producer)?.at, 'generator') ??
+      silenceReasonAt(this.#readiness.leftUnsetBy(origin), 'readiness-flag') ??
+      this.#recoveryInProgress(origin) ??
+      silenceReasonAt(isTaskError && recoveringTaskCallerIn(interpreter.project.linted)?.at, 'task-caller') ??
+      silenceReasonAt(isClosed && this.#watchers.listenerOf(producer), 'connection-listener')
+    );
+  }
+
+  /**
+   * Whether the producer is closed, and neither replaced nor connected again. Only then may the program be
+   * waiting for a supervisor to notice the close.
+   */
+  #staysClosed(error: ErrorRecord, origin: ErrorOrigin): boolean {
+    return (
+      has(error, Status.ClosedOrReplaced) &&
+      !has(error, Status.Replaced | Status.Reconnected) &&
+      !this.#nextCallDoes('reconnects', error, origin)
+    );
+  }
+
+  /** The fate as far as one path shows it when it begins another transaction. */
+  fateAtBegin({ state, producer }: OperationEvent, error: ErrorRecord): Fate | undefined {
+    return recoveryOf(state, error) ?? (isOnProducer(error, producer) ? 'kept' : undefined);
+  }
+
+  /** The fate as far as one path shows it when it leaves its entry point. */
+  fateAtExit({ state, kind, entry, site }: Exit, error: ErrorRecord): Fate {
+    // An error that is thrown out of the top level ends the process too.
+    if (kind === 'exit' || (kind === 'throw' && entry.kind === 'module')) return 'exits';
+
+    const recovery = recoveryOf(state, error);
+    if (recovery) return recovery;
+    if (kind !== 'throw') return 'kept';
+
+    if (isArgument(error.producer, site)) return 'returned';
+    return wasTakenFromPool(state, error.producer) ? 'discarded' : 'kept';
+  }
+
+  /**
+   * The fate of a producer that one path seems to keep, in the light of all the other paths.
+   *
+   * @param events - The events whose listeners are assumed to recover.
+   */
+  fateAcrossPaths(
+    error: ErrorRecord,
+    origin: ErrorOrigin,
+    events = eventsAfter(this.interpreter, origin),
+  ): ExplainedFate {
+    const { interpreter } = this;
+    const recovers = this.#recovers(error, origin);
+    // If the path itself has closed or replaced the producer, `yes` only means that the next call has another
+    // one. That one may not work, for example because it is never connected.
+    const isSureToRecover = recovers === 'yes' && !has(error, Status.ClosedOrReplaced);
+    if (isSureToRecover || recovers === 'may') {
+      const silenceReason = this.#laterRecovery(origin);
+      return { fate: silenceReason?.reason === 'replaces' ? 'replaced' : 'exits', silenceReason };
+    }
+
+    const stop =
+      this.#uses.hasStopped(error) && (stoppingCallsOf(interpreter).get(origin.site) ?? origin.site);
+    const watcher = this.#staysClosed(error, origin) && this.#watchers.watcherOf(error.producer, origin);
+    // The first fate that has a reason is the answer.
+    const verdicts: ExplainedFate[] = [
+      { fate: 'unknown', silenceReason: this.#recoveryElsewhere(error, origin, events[0]) },
+      { fate: 'closed', silenceReason: silenceReasonAt(watcher, 'close-noticed') },
+      {
+        fate: 'usable',
+        silenceReason: silenceReasonAt(this.#aborts.preventsReuse(error.abort) && error.abort, 'fatal-abort'),
+      },
+      { fate: 'stopped', silenceReason: silenceReasonAt(stop, 'stops') },
+      { fate: 'kept-unless-exit', silenceReason: this.possibleExitAfter(origin) },
+    ];
+    return verdicts.find(({ silenceReason }) => silenceReason) ?? { fate: 'kept' };
+  }
+
+  /**
+   * Why a producer does not count as kept; undefined if it does.
+   *
+   * @param isKept - The other fates that count as kept, such as `isKeptAfterCall`.
+   */
+  silenceReasonOf(
+    error: ErrorRecord,
+    origin: ErrorOrigin,
+    isKept?: (fate: Fate) => boolean,
+  ): SilenceReason | undefined {
+    const { fate, silenceReason } = this.fateAcrossPaths(error, origin);
+    return isKept?.(fate) ? undefined : silenceReason;
+  }
+
+  /** Whether a failure sets a flag such as `hasFailed`, or stores its error, and some code tests that. */
+  #setsTestedFlag(origin: ErrorOrigin): boolean {
+    return this.effectsOf(origin).some((effect) => storesFlagOrError(effect) && this.#isTested(effect.site));
+  }
+
+  #isTested({ at }: Site): boolean {
+    return mayBeTested(at, this.interpreter.project.moduleOf(at.file)?.functions ?? []);
+  }
+
+  /** Whether all that a failure leads to is a log, a metric, a response or an abort. */
+  onlyLogsAndResponds(origin: ErrorOrigin): boolean {
+    const { unseenEffects } = this;
+    const effects = this.effectsOf(origin);
+    if (unseenEffects.isDeclaredRecovery(origin) || unseenEffects.hasUnexplainedEffect(origin)) return false;
+    if (this.#uses.after(origin).some(isImmediateStop)) return false;
+
+    // The only writes allowed are those of a response, such as `ctx.status = 500`, if no code tests them.
+    const stores = effects.filter(({ kind }) => kind === 'store');
+    if (stores.length > 0 && !unseenEffects.areResponse(stores)) return false;
+    if (stores.some(({ site }) => this.#isTested(site))) return false;
+
+    return !effects.some(passesErrorToParameter);
+  }
+
+  /** Whether the next call gets a new producer, or is refused because of the failure. */
+  #isRecoveredByNextCall(error: ErrorRecord, origin: ErrorOrigin): boolean {
+    const replaces = this.#nextCallDoes('replaces', error, origin);
+    // Some path of the next call reuses the producer. A replacement on another path then counts only if the
+    // failure emits an event: its listener is not executed, and may set the flag that selects that path.
+    if (this.isCached(error, origin)) return replaces && eventsAfter(this.interpreter, origin).length > 0;
+    return replaces || (this.#nextCallDoes('ends', error, origin) && this.#setsTestedFlag(origin));
+  }
+
+  /**
+   * Whether the program is seen to recover a producer that one path keeps. Unlike `silenceReasonOf`, this
+   * accepts no event, flag or unknown call that only may lead to a recovery.
+   */
+  isRecoverySeen(error: ErrorRecord, origin: ErrorOrigin): boolean {
+    const noRecoveringEvents: Reaction[] = [];
+    return (
+      !isKeptAfterCall(this.fateAcrossPaths(error, origin, noRecoveringEvents).fate) ||
+      this.#isRecoveredByNextCall(error, origin) ||
+      this.holderCallAfter(error, origin, looksLikeRestart) !== undefined ||
+      this.unseenEffects.isDeclaredRecovery(origin)
+    );
+  }
+
+  /**
+   * What has become of the producer when a path exits. Call this at the exit, and call the function that it
+   * returns once all entry points have run.
+   */
+  deferEnding(exit: Exit, error: ErrorRecord): () => Ending {
+    const { interpreter, lifetimes } = this;
+    const { entry } = exit;
+    const fate = this.fateAtExit(exit, error);
+    const isLocal = fate !== 'exits' && fate !== 'replaced' && lifetimes.isLocal(exit, error.producer);
+    const whyNoReuseIsKnown = this.#deferWhyNoReuseIsKnown(exit, error);
+    const isStopping = this.isStopping(exit.state);
+    const silenceReasonOf = (origin: ErrorOrigin): SilenceReason | undefined =>
+      silenceReasonAt(isStopping && stoppingCallsOf(interpreter).get(origin.site), 'stops') ??
+      this.silenceReasonOf(error, origin) ??
+      (entry.kind === 'module' ? undefined : whyNoReuseIsKnown(origin));
+
+    return () => {
+      // Nobody else has a producer that this call has made for itself. If it closes that producer, the next
+      // call makes a new one, which amounts to a replacement.
+      if (isLocal && !lifetimes.isShared(error.producer)) {
+        return { fate: fate === 'closed' ? 'replaced' : 'discarded' };
+      }
+      if (fate === 'returned') return { fate, silenceReasonOf: whyNoReuseIsKnown };
+      // A closed producer needs a silence reason only if the entry point is known to run again, like a route.
+      if (fate === 'closed' && behaviourOf(entry).repeats) return { fate, silenceReasonOf };
+      if (fate !== 'kept') return { fate };
+
+      const mayRecoverLater = error.origins.every((origin) =>
+        this.silenceReasonOf(error, origin, isKeptAfterCall),
+      );
+      return { fate, mayRecoverLater, silenceReasonOf };
+    };
+  }
+
+  /** Returns a function that says why no later call is known to get the producer of an exit, if none is. */
+  #deferWhyNoReuseIsKnown(
+    exit: Exit,
+    error: ErrorRecord,
+  ): (origin: ErrorOrigin) => SilenceReason | undefined {
+    const { interpreter } = this;
+    const { entry } = exit;
+    const mayRunAgain = this.lifetimes.mayRunAgain(exit, error);
+    const listener = silenceReasonAt(
+      failureListenersOf(interpreter).get(interpreter.coverage.current),
+      'failure-listener',
+    );
+
+    return (origin) => {
+      if (!behaviourOf(entry).repeats) return listener ?? silenceReasonAt(origin.begin, 'unknown-callers');
+      if (!mayRunAgain) return undefined; // there is no later call, so nothing needs explaining
+      if (this.#uses.after(origin).some(isNextBegin)) return undefined; // the reuse is known
+      return silenceReasonAt(origin.begin ?? origin.site, 'lost-producer');
+    };
+  }
+
+  /** Whether a path has stopped a server, a timer or a consumer, so that there may be no further call. */
+  isStopping({ marks }: State): boolean {
+    return (marks & STOPPED) !== 0;
+  }
+
+  /**
+   * Whether the handler only sets a flag or the like, and the next call replaces the producer because of it.
+   */
+  isReplacedLater(error: ErrorRecord, origin: ErrorOrigin): boolean {
+    const isGivenUp =
+      this.#nextCallDoes('replaces', error, origin) || this.#nextCallDoes('closes', error, origin);
+    return isGivenUp && this.#recovers(error, origin) !== 'no';
+  }
+
+  /** Whether another call of the entry point would get the same producer. */
+  isCached(error: ErrorRecord, origin: ErrorOrigin): boolean {
+    return this.#nextCallDoes('reuses', error, origin);
+  }
+
+  /**
+   * The variants of an origin for which an incomplete recovery, such as a close without a new producer, is
+   * not completed on any path.
+   */
+  variantsLeftWith(defect: Defect, { producer }: ErrorRecord, origin: ErrorOrigin): bigint {
+    // A closed producer refuses the next transaction. That is harmless if the program recovers from it then.
+    const isOnlyClosed = defect === 'closed' || defect === 'reconnected';
+    if (isOnlyClosed && this.#uses.recoversFromRefusal(producer)) return 0n;
+    const completes = ({ kind, error }: ProducerUse): boolean =>
+      kind === 'completes' && error.producer === producer;
+    return without(origin.mask, variantsWhere(this.#uses.after(origin), completes));
+  }
+
+  /** The error as it will be after the `connect()` with which its entry point always starts. */
+  afterNextConnect(error: ErrorRecord): ErrorRecord {
+    return this.#reconnects.afterNextConnect(error);
+  }
+
+  /** The unknown calls, the results and the writes to shared state that only a failure leads to. */
+  effectsOf(origin: ErrorOrigin): readonly Reaction[] {
+    return reactionsTo(this.interpreter, origin);
+  }
+
+  /**
+   * One of the effects from {@link effectsOf} that may tell other code about a failure.
+   *
+   * @param error - If it is given, two kinds of write do not count: one that refills a queue, and one whose
+   *   value a success leaves too, as with `isBusy = false`.
+   * @param ignoresResult - Whether a returned status does not count either.
+   */
+  failureSignalOf(
+    origin: ErrorOrigin,
+    error?: ErrorRecord,
+    ignoresResult = false,
+  ): SilenceReason | undefined {
+    const isSignal = ({ kind, site }: Reaction): boolean => {
+      if (kind === 'result') return !ignoresResult;
+      if (kind !== 'store' || !error) return true;
+      return !refillsOf(this.interpreter).has(site) && !this.#signals.returnsLikeSuccess(error, origin);
+    };
+    return silenceReasonFor(this.interpreter, origin, this.effectsOf(origin).find(isSignal));
+  }
+
+  /** Whether a call can return with this error, and leave no shared state that a success does not. */
+  returnsLikeSuccess(error: ErrorRecord, origin: ErrorOrigin): boolean {
+    return this.#signals.returnsLikeSuccess(error, origin);
+  }
+
+  /**
+   * A call on the producer or on the object that holds it, whose name says that it may have ended the
+   * transaction or replaced the producer.
+   *
+   * @param isNamed - Accepts the name of the method.
+   */
+  holderCallAfter(
+    error: ErrorRecord,
+    origin: ErrorOrigin,
+    isNamed: (name: string) => boolean = looksLikeProducerRecovery,
+  ): SilenceReason | undefined {
+    const call = holderCallsAfter(this.interpreter, error, origin).find(
+      ({ callee }) => callee && isNamed(fieldNameOf(callee) ?? ''),
+    );
+    return silenceReasonAt(call?.site, 'unknown-code');
+  }
+
+  /** Unknown code that is called because of a failure, and may end the process. */
+  possibleExitAfter(origin: ErrorOrigin): SilenceReason | undefined {
+    return silenceReasonAt(possibleExitAfter(this.interpreter, origin), 'may-exit');
+  }
+
+  /**
+   * Whether another path passes the error on. This one may only lack the callback in `onError?.(error)`, or
+   * keep an earlier error in `first ??= error`.
+   */
+  isHandledOnSomePath(origin: ErrorOrigin): boolean {
+    return this.#signals.isHandledOnSomePath(origin);
+  }
+}

@@ -1,0 +1,99 @@
+/* Tells whether a call can follow the one that has failed, and whether that call can get its producer. */
+import { addTo } from '../../../../support/multimap.js';
+import type { ErrorRecord } from '../../../domain/errors.js';
+import { contentsOf } from '../../../domain/heap.js';
+import { entrySiteOf } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import type { Value } from '../../../domain/values.js';
+import { functionsIn } from '../../../engine/calls/reached-code.js';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
+import { isArgument } from '../../../engine/entry-points/invoke.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import type { Exit, Interpreter, Invocation } from '../../../engine/interpreter.js';
+import type { IrFunction } from '../../../ir/instructions.js';
+import type { Creation, Observer, OperationEvent } from '../../../kafka/events.js';
+import { exportedBy, outliving } from '../../queries/exits.js';
+
+const isInMap = ({ heap }: State, producer: Value): boolean =>
+  [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
+
+export class Lifetimes implements Observer {
+  /**
+   * The entry point that has created each producer. It is undefined if the creation ran only to compute
+   * values, outside the paths that are checked: such a producer belongs to all entry points.
+   */
+  readonly #makers = new Map<Value, IrFunction | undefined>();
+  /** For each producer, the entry points that do more with it than close it. */
+  readonly #users = new Map<Value, Set<IrFunction>>();
+  /** For a method of `new Sink()` or `new Writable({ write })`, the route that makes that call. */
+  readonly #methodMakers = new Map<IrFunction, IrFunction>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  readonly created = ({ created }: Creation): void => {
+    this.#makers.set(created, this.interpreter.isValuesOnly ? undefined : this.interpreter.coverage.current);
+  };
+
+  readonly calledUnknown = (callee: Value, { isNew, receiver, args, state }: Invocation): void => {
+    const { entry, coverage } = this.interpreter;
+    if (!isNew || !behaviourOf(entry).repeats) return;
+
+    // The methods may be those of the class, of the object that is being constructed, or of an argument.
+    const owners = [state.get(callee)?.fields.get('prototype'), state.get(receiver)?.prototype, ...args];
+    const methods = owners.flatMap((owner) => contentsOf(owner && state.get(owner))).flatMap(functionsIn);
+    for (const method of methods) this.#methodMakers.set(method, coverage.current);
+  };
+
+  readonly operation = ({ operation, producer }: OperationEvent): void => {
+    if (operation !== 'close') addTo(this.#users, producer, this.interpreter.coverage.current);
+  };
+
+  /**
+   * Whether the entry point may run again after this exit. A producer that was passed as an argument is the
+   * caller's responsibility, and does not count. A `side` exit ends only a listener, not the entry point.
+   */
+  mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
+    const { isResultDiscarded, repeats, runsOnce } = behaviourOf(entry);
+    if (kind === 'exit' || kind === 'side' || runsOnce || state.marks & STOPPED) return false;
+
+    // A throw ends the process if nothing catches it, as in a listener or a timer.
+    const isCrash = kind === 'throw' && (isResultDiscarded ?? repeats === 'after-return');
+    return !isCrash && !isArgument(producer, site);
+  }
+
+  /**
+   * Whether a producer outlives the object that has a method, because each request creates such an object
+   * around a shared producer. Final once all entry points have run.
+   */
+  outlives(producer: Value, method: IrFunction): boolean {
+    const maker = this.#methodMakers.get(method);
+    return maker !== undefined && maker !== this.#makers.get(producer);
+  }
+
+  /** Whether the running entry point has made a producer, and exits without storing or returning it. */
+  isLocal(exit: Exit, producer: Value): boolean {
+    const { interpreter } = this;
+    return (
+      this.#makers.get(producer) === interpreter.coverage.current &&
+      !outliving(interpreter, exit).has(producer)
+    );
+  }
+
+  /** Whether a producer is exported, or used by several entry points. Final once all of them have run. */
+  isShared(producer: Value): boolean {
+    return exportedBy(this.interpreter).has(producer) || (this.#users.get(producer)?.size ?? 0) > 1;
+  }
+
+  /** Whether the state at an exit is enough to show that the next call gets the same producer. */
+  isFoundAgain(exit: Exit, { producer, table }: ErrorRecord): boolean {
+    const { entry, state, site } = exit;
+    const creation = producer.kind === 'term' ? producer.site : undefined;
+    // A producer that this entry point has not created existed before the call, and so outlasts it.
+    if (!creation || entrySiteOf(creation) !== entrySiteOf(site)) return true;
+    // A function that creates its producer creates another one on its next call, unless it looks in a cache
+    // first. That is assumed for a route or the like, after a failed connect, and for a producer in a `Map`.
+    const mayLookItUp =
+      behaviourOf(entry).repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
+    return mayLookItUp && outliving(this.interpreter, exit).has(producer);
+  }
+}

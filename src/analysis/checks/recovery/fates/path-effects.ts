@@ -1,0 +1,94 @@
+/* Tells what a single path has done about its error: its calls, its events, and a close or a replacement. */
+import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.js';
+import { contentsOf } from '../../../domain/heap.js';
+import { sharedAddresses } from '../../../domain/reachability.js';
+import type { Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { constantTextOf, isNullish, ownersOf, untyped, fieldNameOf } from '../../../domain/values.js';
+import { observersOf } from '../../../engine/calls/observers.js';
+import { emissionAt, isRecoveredByListener } from '../../../engine/calls/recovering-listeners.js';
+import { isOnRequest } from '../../../engine/entry-points/invoke.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
+import { reactionsTo } from '../../../engine/errors/reactions.js';
+import { listenersOf } from '../../../models/events.js';
+import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
+import { waitersOf } from '../../../models/promises.js';
+
+/**
+ * A call of unknown code in reaction to an error, which may end the process. A call on the request,
+ * such as `response.sendStatus(503)` or `next(error)`, only answers it.
+ */
+export const possibleExitAfter = (interpreter: Interpreter, origin: ErrorOrigin): Site | undefined =>
+  reactionsTo(interpreter, origin).find(
+    ({ kind, callee }) => kind === 'call' && !isOnRequest(callee, origin.site),
+  )?.site;
+
+/**
+ * A call of an unknown method, in reaction to an error, on the producer or an object that holds it:
+ * `kafka.reset()` after `kafka.producer.send(record)` has failed.
+ */
+export function holderCallsAfter(
+  interpreter: Interpreter,
+  { producer }: ErrorRecord,
+  origin: ErrorOrigin,
+): Reaction[] {
+  const holders = [producer, ...ownersOf(untyped(producer))];
+  return reactionsTo(interpreter, origin).filter(({ callee }) => {
+    if (!callee || fieldNameOf(callee) === undefined) return false;
+    const [, receiver] = ownersOf(callee); // `kafka` in `kafka.reset`
+    return receiver !== undefined && holders.includes(receiver);
+  });
+}
+
+/**
+ * The events that are emitted in reaction to an error, if the program has listeners. One of those may replace
+ * the producer or end the process. Settling a promise that other code awaits is such an event too.
+ */
+export function eventsAfter(interpreter: Interpreter, origin: ErrorOrigin): Reaction[] {
+  const isHeard = ({ site, value }: Reaction): boolean =>
+    interpreter.project.mayHaveListeners() ||
+    isRecoveredByListener(interpreter, emissionAt(site, 'emit', constantTextOf(value)));
+  return reactionsTo(interpreter, origin).filter(
+    (reaction) =>
+      reaction.callee === waitersOf(interpreter) ||
+      (reaction.callee === listenersOf(interpreter) && isHeard(reaction)),
+  );
+}
+
+/**
+ * Whether a shared variable or field that the path has written is null or undefined, as after
+ * `this.producer = null` in code that creates its producer on demand.
+ */
+const hasClearedShared = (state: State): boolean =>
+  sharedAddresses(state).some((address) => contentsOf(state.heap.get(address)).some(isNullish));
+
+/**
+ * Whether a path has replaced the producer of an error, or only closed it. The difference matters because
+ * reconnecting a closed producer does not make it a new one.
+ */
+export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replaced' | undefined {
+  if (!has(error, Status.ClosedOrReplaced)) return undefined;
+  if (has(error, Status.Replaced)) return 'replaced';
+  // A close together with `this.producer = null` makes the next call create a new producer.
+  return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
+}
+
+/**
+ * How a reaction may tell other code of a failure. If that code is known, the silence reason points to it.
+ */
+export function silenceReasonFor(
+  interpreter: Interpreter,
+  origin: ErrorOrigin,
+  reaction: Reaction | undefined,
+): SilenceReason | undefined {
+  if (!reaction) return undefined;
+  const { kind, site, callee } = reaction;
+  const observer = observersOf(interpreter).get(site);
+  // The result of an entry point has no place of its own.
+  if (kind === 'result') return silenceReasonAt(origin.handler ?? origin.site, 'result');
+  if (kind === 'store') return silenceReasonAt(observer, 'reader') ?? silenceReasonAt(site, 'shared-write');
+  if (callee === waitersOf(interpreter)) return silenceReasonAt(site, 'waiter');
+  if (isOnRequest(callee, origin.site)) return silenceReasonAt(site, 'answer');
+  if (callee !== listenersOf(interpreter)) return silenceReasonAt(site, 'unknown-code');
+  return silenceReasonAt(observer, 'listener') ?? silenceReasonAt(site, 'event');
+}

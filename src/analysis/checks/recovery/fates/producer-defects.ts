@@ -1,0 +1,79 @@
+/* Tells whether the producer that follows a close or a replacement works. */
+import { profileOf } from '../../../../clients/index.js';
+import { has, Status, variantsOf, type ErrorRecord } from '../../../domain/errors.js';
+import { isUninitialised } from '../../../domain/sessions.js';
+import { isWithin } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import type { Exit } from '../../../engine/interpreter.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import { unknownLocalVariants } from '../../../kafka/errors/effects.js';
+import type { OperationEvent } from '../../../kafka/events.js';
+import { isRenewal } from '../../../kafka/transitions.js';
+
+/**
+ * - `closed`: the failed producer is closed, and used again.
+ * - `reconnected`: it is connected again, which does not make it a new one.
+ * - `stale`: it has been replaced, but the code still uses the old one.
+ * - `unconnected`: the new producer has not been connected.
+ * - `uninitialised`: the new producer has not had its `initTransactions()`.
+ */
+export type Defect = 'closed' | 'reconnected' | 'stale' | 'unconnected' | 'uninitialised';
+
+/** The step of its set-up that a new producer lacks. */
+function missingStepOf({ session, client }: OperationEvent): Defect | undefined {
+  if (session.isEscaped) return undefined; // unknown code may set it up
+  const { needsConnect, initialisedBy } = profileOf(client).behaviour;
+  if (needsConnect && session.setup === 'new') return 'unconnected';
+  return initialisedBy === 'init' && isUninitialised(session) ? 'uninitialised' : undefined;
+}
+
+/** Why the producer of a begin does not work after the recovery from an error. Undefined if it may work. */
+export function defectAt(event: OperationEvent, error: ErrorRecord): Defect | undefined {
+  const { producer, session, client } = event;
+  if (producer !== error.producer) return missingStepOf(event);
+  // A wrapper may open another producer after a close, as in `await producer.close(); await
+  // producer.connect();`.
+  if (profileOf(client).isJavaPort && session.isEscaped) return undefined;
+  if (has(error, Status.Replaced)) return 'stale';
+  return has(error, Status.Reconnected) || !session.isClosed ? 'reconnected' : 'closed';
+}
+
+/**
+ * Whether a path has asked the program to stop: it has closed a server, or settled a promise that was created
+ * outside the failed loop.
+ */
+function hasAskedToStop({ marks, heap }: State, { loop }: ErrorRecord): boolean {
+  if (marks & STOPPED) return true;
+  if (!loop) return false;
+  for (const [address, { kind, items }] of heap) {
+    const isSettled = kind === 'deferred' && items.length > 0;
+    if (isSettled && address.kind === 'object' && !isWithin(address.site, loop)) return true;
+  }
+  return false;
+}
+
+/** Whether this may be the error with which a closed producer refuses its next transaction. */
+export function mayBeRefusal(error: ErrorRecord): boolean {
+  const { table } = error;
+  if (!table) return false;
+  // Some clients notice that they are not connected only at the first send.
+  const refused = profileOf(table.client).behaviour.needsConnect === 'send' ? 'send' : 'begin';
+  return table.operation === refused && (variantsOf(error) & unknownLocalVariants(table)) !== 0n;
+}
+
+/** Whether an operation after a close or a replacement gets a producer that works, or will never run. */
+export function completesRecovery(event: OperationEvent, error: ErrorRecord): boolean {
+  // A call that a transaction runner makes is not the program's own recovery.
+  if (event.runner || !has(error, Status.ClosedOrReplaced)) return false;
+  if (event.operation !== 'begin') return isRenewal(event);
+  return !defectAt(event, error) || hasAskedToStop(event.state, error);
+}
+
+/**
+ * Whether a path ends so that it needs no other producer. Closing and throwing is a way to stop a consumer or
+ * a job, whose crash listener may exit. A route's throw stops nothing: the server answers, and keeps running.
+ */
+export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
+  if (kind === 'throw') return entry.kind !== 'request' && !has(error, Status.Replaced);
+  return kind !== 'return'; // the process exits, or a listener ends
+}

@@ -1,0 +1,50 @@
+/*
+ * Finds the flags that are set only once a new producer is ready. A failed connect leaves such a flag as it
+ * was, so the next call creates another producer:
+ *
+ *   if (isHealthy) return;
+ *   producer = kafka.producer(settings);
+ *   await producer.connect();
+ *   isHealthy = true;
+ */
+import { addTo } from '../../../../support/multimap.js';
+import type { ErrorOrigin } from '../../../domain/errors.js';
+import { entrySiteOf, type Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import type { Value } from '../../../domain/values.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
+import { mayBeTested } from '../../../ir/uses.js';
+import type { Observer } from '../../../kafka/events.js';
+import { isBefore } from '../../queries/report-sites.js';
+
+/** Its answers are final once all entry points have run. */
+export class ReadinessFlags implements Observer {
+  /** The stores of constants before any transaction, on paths without an error. */
+  readonly #onSuccessPath = new Set<Site>();
+  /** For each failed operation, the stores on its paths. */
+  readonly #afterFailure = new Map<Site, Set<Site>>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  readonly storedShared = ({ isOnSuccessPath, sessions, errors }: State, value: Value, store: Site): void => {
+    if (value.kind !== 'constant' || sessions.some(({ begin }) => begin)) return;
+    if (isOnSuccessPath) this.#onSuccessPath.add(store);
+    for (const { site } of errors.flatMap(({ origins }) => origins)) addTo(this.#afterFailure, site, store);
+  };
+
+  /** The assignment of a flag that a failed connect has skipped. */
+  leftUnsetBy({ call, site: connect }: ErrorOrigin): Site | undefined {
+    if (call?.table.operation !== 'init') return undefined;
+    // Only an entry point that creates the producer itself can create another one on its next call.
+    const creation = call.producer.kind === 'term' ? call.producer.site : undefined;
+    if (!creation || entrySiteOf(creation) !== entrySiteOf(connect)) return undefined;
+
+    return [...this.#onSuccessPath].find(
+      (store) =>
+        entrySiteOf(store) === entrySiteOf(connect) &&
+        isBefore(connect, store) &&
+        !this.#afterFailure.get(connect)?.has(store) &&
+        mayBeTested(store.at, this.interpreter.project.moduleOf(store.at.file)?.functions ?? []),
+    );
+  }
+}

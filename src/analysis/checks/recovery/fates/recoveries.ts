@@ -1,0 +1,260 @@
+/*
+ * Records where handlers recover, by replacing or closing the producer or stopping the program, and which
+ * errors of each operation get there.
+ */
+import {
+  has,
+  joinChoices,
+  Status,
+  type Choice,
+  type ErrorRecord,
+  type ErrorOrigin,
+  type Reaction,
+} from '../../../domain/errors.js';
+import { isWithin, type Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { isOnRequest } from '../../../engine/entry-points/invoke.js';
+import type { Interpreter } from '../../../engine/interpreter.js';
+import { reactionsTo } from '../../../engine/errors/reactions.js';
+import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import type { Observer } from '../../../kafka/events.js';
+import type { SilenceReason } from '../../silence-reason.js';
+import { eventsAfter, silenceReasonFor, recoveryOf } from './path-effects.js';
+import { isModelCode } from '../../../project/project.js';
+
+export interface Recovery {
+  readonly handler: Site;
+  /** Where the recovery starts: the close, the creation or assignment of a new producer, or the exit. */
+  readonly site: Site;
+  /** The variants that reach it. */
+  readonly mask: bigint;
+  readonly choices: readonly Choice[];
+}
+
+/** The recoveries from the errors of one operation. */
+export interface Recovered {
+  /** The first step of each recovery. */
+  readonly bySite: Map<Site, Recovery>;
+  /** The steps that give up the producer, also after a close. */
+  readonly replacements: Map<Site, Recovery>;
+  /** The variants after which some path replaces the producer. */
+  replaced: bigint;
+  /** Whether such a path then throws out of its entry point. */
+  throwsAfterReplacing: boolean;
+  /**
+   * The keys of the reactions (unknown calls and shared stores) on paths that also replace the producer or
+   * exit. Since those paths recover by other means, these reactions are not the recovery.
+   */
+  readonly incidental: Set<string>;
+}
+
+/**
+ * A handler that replaces the producer after a failure in a transaction. That shows that the recovery is its
+ * function's job.
+ */
+export interface Owner {
+  readonly handler: Site;
+  /** Where the replacement starts. */
+  readonly site: Site;
+  readonly origin: ErrorOrigin;
+  /** It throws after the replacement, and so expects to be called again after a throw. */
+  throws: boolean;
+}
+
+/** Whether an error is that of a send, a commit or an abort. */
+export const isInTransaction = ({ table }: ErrorRecord): boolean =>
+  table !== undefined && ['send', 'sendOffsets', 'commit', 'abort'].includes(table.operation);
+
+/** The error of a path on which one operation has failed, other than an abort, and nothing else has. */
+export function soleError({ errors }: State): ErrorRecord | undefined {
+  const error = errors.length === 1 ? errors[0] : undefined;
+  return error?.table && error.table.operation !== 'abort' ? error : undefined;
+}
+
+export class Recoveries {
+  readonly byOperation = new Map<Site, Recovered>();
+  /** The owner of each transaction's recovery, by its begin. */
+  readonly owners = new Map<Site | undefined, Owner>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  /** Only the user's handlers can be owners. Of several, one that contains the replacement is preferred. */
+  #addOwner(error: ErrorRecord, origin: ErrorOrigin, site: Site): void {
+    const { begin, handler } = origin;
+    if (!begin || !handler || isModelCode(handler.at) || !isInTransaction(error)) return;
+
+    const known = this.owners.get(begin);
+    if (!known || (!isWithin(known.site, known.handler) && isWithin(site, handler))) {
+      this.owners.set(begin, { handler, site, origin, throws: known?.throws ?? false });
+    }
+  }
+
+  #noteThrow({ origins }: ErrorRecord): void {
+    for (const origin of origins) {
+      this.#recoveredOf(origin).throwsAfterReplacing = true;
+      const owner = this.owners.get(origin.begin);
+      if (owner) {
+        owner.throws = true;
+      }
+    }
+  }
+
+  #recoveredOf({ site }: ErrorOrigin): Recovered {
+    const known = this.byOperation.get(site) ?? {
+      bySite: new Map(),
+      replacements: new Map(),
+      replaced: 0n,
+      throwsAfterReplacing: false,
+      incidental: new Set(),
+    };
+    this.byOperation.set(site, known);
+    return known;
+  }
+
+  /** Records that the variants of an origin reach a step of a recovery, if that is in a handler. */
+  #add(
+    origin: ErrorOrigin,
+    site: Site,
+    handler: Site | undefined,
+    steps: 'bySite' | 'replacements' = 'bySite',
+  ): void {
+    if (!handler) return;
+    const bySite = this.#recoveredOf(origin)[steps];
+    const { mask = 0n, choices = [] } = bySite.get(site) ?? {};
+    bySite.set(site, {
+      handler,
+      site,
+      mask: mask | origin.mask,
+      choices: joinChoices(choices, origin.choices),
+    });
+  }
+
+  /** Records a close, a replacement or an exit, unless the producer is already closed or replaced. */
+  #noteFirstStep(state: State, site: Site): void {
+    const error = soleError(state);
+    if (error && !has(error, Status.ClosedOrReplaced)) {
+      for (const origin of error.origins) this.#add(origin, site, origin.handler);
+    }
+  }
+
+  /** Records a completed recovery: a new producer if `isReplaced`, or else an exit. */
+  #noteCompletion(origins: readonly ErrorOrigin[], isReplaced: boolean): void {
+    for (const origin of origins) {
+      const recovered = this.#recoveredOf(origin);
+      if (isReplaced) recovered.replaced |= origin.mask;
+      for (const { key } of origin.reactions) recovered.incidental.add(key);
+    }
+  }
+
+  /** Records a path that only stops its server, timer or consumer. Its last test is used as the place. */
+  #noteStop({ origins }: ErrorRecord): void {
+    for (const origin of origins) {
+      const choice = origin.choices.at(-1);
+      if (choice) this.#add(origin, choice.site, choice.handler);
+    }
+  }
+
+  readonly observer = {
+    replacing: (state, site) => {
+      this.#noteFirstStep(state, site);
+
+      const error = soleError(state);
+      if (error && !has(error, Status.Replaced)) {
+        for (const origin of error.origins) this.#add(origin, site, origin.handler, 'replacements');
+      }
+
+      const lastCaught = state.errors.findLast((other) => other.table && has(other, Status.Caught));
+      if (lastCaught?.origins[0] && !has(lastCaught, Status.Replaced)) {
+        this.#addOwner(lastCaught, lastCaught.origins[0], site);
+      }
+    },
+    operation: ({ operation, state, site, producer }) => {
+      const error = soleError(state);
+      if (operation === 'close' && error?.producer === producer) this.#noteFirstStep(state, site);
+      if (operation === 'begin' && error && has(error, Status.Replaced)) {
+        this.#noteCompletion(error.origins, true);
+      }
+    },
+    exit: ({ state, kind, site }) => {
+      const [first] = state.errors;
+      if (first && kind === 'throw' && has(first, Status.Replaced) && !has(first, Status.Caught)) {
+        this.#noteThrow(first);
+      }
+
+      const error = soleError(state);
+      if (!error) return;
+      if (kind === 'exit') {
+        this.#noteFirstStep(state, site);
+        this.#noteCompletion(error.origins, false);
+      } else if (recoveryOf(state, error) === 'replaced') {
+        this.#noteCompletion(error.origins, true);
+      } else if (state.marks & STOPPED && !has(error, Status.ClosedOrReplaced)) {
+        this.#noteStop(error);
+      }
+    },
+  } satisfies Observer;
+
+  /**
+   * Records a delayed recovery: the handler only wrote shared state, such as a flag, and the next call of the
+   * entry point created a new producer.
+   */
+  addDeferred(origin: ErrorOrigin, isThrown: boolean): void {
+    const stores = origin.reactions.filter(({ kind }) => kind === 'store');
+    const choice = origin.choices.at(-1);
+    this.#noteCompletion([origin], true);
+    this.#recoveredOf(origin).throwsAfterReplacing ||= isThrown;
+    this.#addReactions(origin, stores);
+    for (const { site } of stores) this.#add(origin, site, choice?.handler, 'replacements');
+    // A write such as `failures++` is not among the reactions, so the test before it stands for the recovery.
+    if (stores.length === 0 && choice) {
+      this.#add(origin, choice.site, choice.handler);
+    }
+  }
+
+  /** Records an event as a recovery: `if (isFenced(error)) this.emit('fatal')` leaves that to a listener. */
+  addEvents(origin: ErrorOrigin): void {
+    this.#addReactions(origin, eventsAfter(this.interpreter, origin));
+  }
+
+  /**
+   * The recoveries that a path could have reached. For a path that has already closed its producer, only the
+   * replacements count.
+   */
+  openTo(error: ErrorRecord, { site }: ErrorOrigin): Recovered | undefined {
+    const all = this.byOperation.get(site);
+    return all && has(error, Status.ClosedOrReplaced) ? { ...all, bySite: all.replacements } : all;
+  }
+
+  /** Whether the recovering paths have all results and effects of this one, so callers see no difference. */
+  looksAlike(origin: ErrorOrigin, recovering: Recovered | undefined): boolean {
+    return reactionsTo(this.interpreter, origin).every(({ key }) => recovering?.incidental.has(key));
+  }
+
+  /**
+   * An effect of a path that may be another kind of recovery: a call of unknown code, or the write of a flag.
+   * One that the recovering paths have too, such as `isBroken = isFenced(error)`, does not count.
+   *
+   * @param isReused - The next call is seen to get the producer, whatever flags are set.
+   */
+  otherRecoveryOf(
+    origin: ErrorOrigin,
+    recovering: Recovered | undefined,
+    isReused: boolean,
+  ): SilenceReason | undefined {
+    const mayRecover = ({ key, kind, callee, site }: Reaction): boolean => {
+      if (recovering?.incidental.has(key)) return false;
+      if (kind === 'call') return !isOnRequest(callee);
+      return kind === 'store' && !isReused && !recovering?.bySite.has(site);
+    };
+    const reaction = reactionsTo(this.interpreter, origin).find(mayRecover);
+    return silenceReasonFor(this.interpreter, origin, reaction);
+  }
+
+  /** Records reactions as recoveries, if they are in a handler that has tested the error. */
+  #addReactions(origin: ErrorOrigin, reactions: readonly Reaction[]): void {
+    for (const { site } of reactions) {
+      const test = origin.choices.find(({ handler }) => handler && isWithin(site, handler));
+      this.#add(origin, site, test?.handler);
+    }
+  }
+}

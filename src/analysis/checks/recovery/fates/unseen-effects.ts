@@ -1,0 +1,189 @@
+/*
+ * Sorts the effects of a failure whose consequences the analysis does not see:
+ *
+ *   restartApplication();  // counts as a recovery, as does a function that the setting `surface` lists
+ *   callback(error);       // tells the caller, as a rethrow does
+ *   tracker.submit(error); // may lead to a recovery, like `isHealthy = false`, so a warning names it
+ */
+import { addTo, appendTo } from '../../../../support/multimap.js';
+import type { ErrorOrigin, Reaction } from '../../../domain/errors.js';
+import { loggingNamedBy } from '../../../name-guesses/logging.js';
+import { recoveryNamedBy } from '../../../name-guesses/recovery.js';
+import {
+  looksLikeAnswer,
+  looksLikeResponse,
+  looksLikeResponseClass,
+} from '../../../name-guesses/responses.js';
+import type { Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { libraryNameOf, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
+import { overlap } from '../../../domain/variants.js';
+import { pathOfTerm } from '../../../engine/calls/calls.js';
+import { writtenPath } from '../../../engine/calls/logger-calls.js';
+import { concernsOnlyConsumer } from '../../../engine/calls/polled-consumers.js';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
+import { isOnRequest } from '../../../engine/entry-points/invoke.js';
+import type { Interpreter, Invocation } from '../../../engine/interpreter.js';
+import { reactionsTo } from '../../../engine/errors/reactions.js';
+import { instructionsOf, isCalledForEffect } from '../../../ir/uses.js';
+import type { Observer } from '../../../kafka/events.js';
+import { functionAround } from '../../queries/report-sites.js';
+
+/** Whether unknown code has made a function from the caller's callback, as `once(callback)` does. */
+const wrapsCallback = (callee: Value): boolean =>
+  callee.kind === 'term' &&
+  callee.op === 'call' &&
+  callee.args.some((arg) => looksLikeAnswer([nameIn(untyped(arg), 'parameter') ?? '']));
+
+/** `callback(error)` and a route's `response.sendStatus(503)` tell the caller, as a rethrow does. */
+const answersCaller = ({ entry }: Interpreter, callee: Value): boolean =>
+  nameIn(untyped(callee), 'parameter') !== undefined ||
+  wrapsCallback(callee) ||
+  (entry?.kind === 'request' && isOnRequest(callee));
+
+/** Whether a value belongs to the request or the response of the running handler. */
+const isOfRequest = ({ entry }: Interpreter, value: Value | undefined): boolean =>
+  behaviourOf(entry).overlap === 'requests' && isOnRequest(value);
+
+/** Whether a call constructs, logs, rewinds, responds, or only computes a value, as in `send(text(e))`. */
+function isHarmlessCall(
+  interpreter: Interpreter,
+  callee: Value,
+  call: Invocation,
+  path: readonly string[],
+): boolean {
+  const { code, frame, isNew } = call;
+  const isLikeLogLine = true;
+  if (isNew || loggingNamedBy(path, isLikeLogLine)) return true;
+  if (concernsOnlyConsumer(interpreter, callee, call)) return true;
+  if (ownersOf(callee).some((owner) => looksLikeResponseClass(libraryNameOf(owner)))) return true;
+  if (isOfRequest(interpreter, callee)) return true;
+
+  const onlyComputes = code && frame && !isCalledForEffect(code, frame.closure.fn);
+  return onlyComputes === true;
+}
+
+const isHttpErrorStatus = (value: unknown): boolean =>
+  typeof value === 'number' && value >= 400 && value < 600;
+
+/** Code that receives the error of a failed operation. */
+interface Recipient {
+  readonly site: Site;
+  /** The variants that it receives. */
+  readonly mask: bigint;
+}
+
+/** Its answers are final once all entry points have run. */
+export class UnseenEffects {
+  /** By the site of the operation. */
+  readonly #recipients = new Map<Site, Recipient[]>();
+  /**
+   * The unknown calls by role: an `answer` tells the caller, a `response` is named like an HTTP response, and
+   * a `recovery` is one by its name or by the settings.
+   */
+  readonly #calls = new Map<'answer' | 'response' | 'recovery', Set<Site>>();
+  /** By the site of the operation: the calls and writes after its failure that neither log nor answer. */
+  readonly #unexplained = new Map<Site, Set<Site>>();
+  /** The calls and writes that a success has too. */
+  readonly #onSuccessPath = new Set<Site>();
+  /** The writes to a request's own objects, such as `ctx.body = text` and `res.statusCode = 500`. */
+  readonly #requestWrites = new Set<Site>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  #noteUnexplained({ errors, isOnSuccessPath }: State, site: Site): void {
+    if (isOnSuccessPath) this.#onSuccessPath.add(site);
+    for (const origin of errors.flatMap((error) => error.origins)) {
+      addTo(this.#unexplained, origin.site, site);
+    }
+  }
+
+  readonly observer: Observer = {
+    calledUnknown: (callee, call) => {
+      if (call.state.isOnSuccessPath) this.#onSuccessPath.add(call.site);
+      if (call.state.errors.length === 0) return;
+
+      const path = writtenPath(call) ?? pathOfTerm(callee);
+      const recovers = recoveryNamedBy(path, libraryNameOf(callee)) === 'recovers';
+      if (recovers || this.interpreter.models.isSurfacing(path)) addTo(this.#calls, 'recovery', call.site);
+      if (answersCaller(this.interpreter, callee) || looksLikeAnswer(path)) {
+        addTo(this.#calls, 'answer', call.site);
+      } else if (!isHarmlessCall(this.interpreter, callee, call, path)) {
+        this.#noteUnexplained(call.state, call.site);
+      }
+      if (looksLikeResponse(path)) addTo(this.#calls, 'response', call.site);
+    },
+    storedShared: (state, _value, site, owner) => {
+      if (isOfRequest(this.interpreter, owner)) this.#requestWrites.add(site);
+      else this.#noteUnexplained(state, site);
+    },
+    step: ({ errors }, taint, kind, site) => {
+      if (kind !== 'passes-on') return;
+      for (const { bit, origins } of errors) {
+        if (!(bit & taint)) continue;
+        for (const origin of origins) appendTo(this.#recipients, origin.site, { site, mask: origin.mask });
+      }
+    },
+  };
+
+  #isAnswer(site: Site): boolean {
+    return this.#calls.get('answer')?.has(site) === true;
+  }
+
+  /** The effects on the paths of an error origin that a success does not have. */
+  #sitesAfter(origin: ErrorOrigin): Site[] {
+    const reactions = reactionsTo(this.interpreter, origin).filter(({ kind }) => kind !== 'result');
+    const recipients = (this.#recipients.get(origin.site) ?? []).filter(({ mask }) =>
+      overlap(mask, origin.mask),
+    );
+    return [...new Set([...reactions, ...recipients].map(({ site }) => site))];
+  }
+
+  /** Whether a call on the way to an effect is of a function that the setting `surface` lists. */
+  #isListed({ chain }: Site): boolean {
+    const { project, models } = this.interpreter;
+    return chain.some(({ at }) => {
+      const around = functionAround(this.interpreter, at);
+      const module = project.moduleOf(at.file);
+      const fn = module?.functions.find((candidate) => candidate.at === around) ?? module?.main;
+      const call = fn && instructionsOf([fn], 'call').find((code) => code.at === at);
+      return call !== undefined && models.isSurfacing(call.path);
+    });
+  }
+
+  /** Whether the failure leads to a call that recovers according to its name, or to the settings. */
+  isDeclaredRecovery(origin: ErrorOrigin): boolean {
+    const recoveries = this.#calls.get('recovery');
+    return this.#sitesAfter(origin).some((site) => recoveries?.has(site) === true || this.#isListed(site));
+  }
+
+  /** Whether the failure leads to an unknown call or a shared write that is no log, metric or response. */
+  hasUnexplainedEffect({ site }: ErrorOrigin): boolean {
+    return [...(this.#unexplained.get(site) ?? [])].some((effect) => !this.#onSuccessPath.has(effect));
+  }
+
+  /** Whether some writes set an error status on the request's own objects, and no flag for a middleware. */
+  areResponse(stores: readonly Reaction[]): boolean {
+    const constants = stores.map(({ value }) => (value?.kind === 'constant' ? value.value : undefined));
+    return (
+      stores.every(({ site }) => this.#requestWrites.has(site)) &&
+      constants.some(isHttpErrorStatus) &&
+      !constants.some((value) => String(value) === 'true' || String(value) === 'false')
+    );
+  }
+
+  /** Whether the failure leads to a call of the caller's callback, or to a response. */
+  answersCaller(origin: ErrorOrigin): boolean {
+    return this.#sitesAfter(origin).some((site) => this.#isAnswer(site));
+  }
+
+  /** Whether that answer is the response to a request. */
+  responds(origin: ErrorOrigin): boolean {
+    return this.#sitesAfter(origin).some((site) => this.#calls.get('response')?.has(site));
+  }
+
+  /** The first effect of a failure that may lead to a recovery. */
+  possibleRecoveryAfter(origin: ErrorOrigin): Site | undefined {
+    return this.#sitesAfter(origin).find((site) => !this.#isAnswer(site));
+  }
+}

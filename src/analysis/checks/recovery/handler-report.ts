@@ -1,0 +1,31 @@
+/*
+ * Rule: require-application-recoverable-path
+ *
+ * Reports a handler that catches an unknown error, and does nothing but log, record a metric, respond and
+ * abort. The next transaction then gets the broken producer.
+ *
+ * This check observes no events. defunct-reuse.ts and kept-producer.ts report that next transaction, and
+ * findings.ts calls this function to get a second report of the same mistake, at the handler. The user sees
+ * only one of the two: the `strict` preset reports the transaction, and `recommended` the handler.
+ *
+ * Reported, in a route, with `recommended`:
+ *   try { await transact(record); } catch { res.sendStatus(500); }
+ * Accepted:
+ *   try { await transact(record); } catch { res.sendStatus(500); process.send('restart'); }
+ */
+import { overlap } from '../../domain/variants.js';
+import { unknownVariants } from '../../kafka/errors/effects.js';
+import type { CheckReport } from '../check.js';
+
+/** Turns the report of a producer's reuse into one about the handler that caught an unknown error before. */
+export function handlerReportOf(report: CheckReport): CheckReport | undefined {
+  const { detail, swallowedBy, onlyLogsAndResponds, client, operation, call, origin, producer } = report;
+  // `failed-abort` means that the handler has a recovery, which is skipped only if its abort fails.
+  if (detail === 'failed-abort') return undefined;
+  if (!swallowedBy || !onlyLogsAndResponds || !origin?.call) return undefined;
+  // The message is about unknown errors, so one of those must take this path.
+  if (!overlap(origin.mask, unknownVariants(origin.call.table))) return undefined;
+
+  const failure = { client, operation, call, origin, ...(producer && { producer }) };
+  return { ...failure, kind: 'swallowed', detail: 'kept', site: swallowedBy };
+}

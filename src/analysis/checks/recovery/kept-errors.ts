@@ -1,0 +1,111 @@
+/*
+ * Collects the errors after which some path keeps the producer, and tells whether another transaction is seen
+ * to begin on it.
+ */
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import type { Value } from '../../domain/values.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
+import type { Interpreter } from '../../engine/interpreter.js';
+import type { Observer } from '../../kafka/events.js';
+import { isOnProducer } from '../../kafka/errors/error-relations.js';
+import type { Fates } from './fates/fates.js';
+import { Pools } from './pools.js';
+import { soleError } from './fates/recoveries.js';
+
+export interface Kept {
+  readonly error: ErrorRecord;
+  /** Another transaction is seen to begin on the producer, or it goes back into a pool. */
+  readonly isReused: boolean;
+  /** The entry point throws, so that an unknown caller may exit. */
+  readonly isThrown: boolean;
+}
+
+const isKeptByHandler = (error: ErrorRecord): boolean =>
+  has(error, Status.Caught) && !has(error, Status.ClosedOrReplaced);
+
+export class KeptErrors {
+  readonly #kept = new Map<ErrorRecord, Kept>();
+  /** The errors whose producer is closed, or may be made anew. They count only if `all` confirms them. */
+  readonly #unconfirmed = new Set<ErrorRecord>();
+  readonly #pools: Pools;
+  /** The collection to which each error's producer was added. */
+  readonly #collections = new Map<ErrorRecord, Value>();
+
+  constructor(
+    private readonly interpreter: Interpreter,
+    private readonly fates: Fates,
+  ) {
+    this.#pools = new Pools(interpreter);
+  }
+
+  #noteReuse(error: ErrorRecord): void {
+    // A reuse normally shows that a throw does not stop the caller. After a close, the throw still may.
+    const isThrown = has(error, Status.ClosedOrReplaced) && this.#kept.get(error)?.isThrown === true;
+    this.#kept.set(error, { error, isReused: true, isThrown });
+    this.#unconfirmed.delete(error);
+  }
+
+  readonly observer = {
+    operation: ({ operation, runner, state, producer }) => {
+      const error = operation === 'begin' && !runner ? soleError(state) : undefined;
+      if (error && isKeptByHandler(error) && isOnProducer(error, producer)) {
+        this.#noteReuse(error);
+      }
+    },
+    retained: (state, value, target, site) => {
+      const [error] = this.#pools.add(state, value, target, site);
+      if (error && error === soleError(state) && isKeptByHandler(error)) {
+        this.#collections.set(error, target);
+      }
+    },
+    exit: (exit) => {
+      const error = soleError(exit.state);
+      if (!error || has(error, Status.Replaced) || this.#kept.has(error)) return;
+      const { lifetimes } = this.fates;
+      // A function that is given an open transaction leaves the producer to its caller.
+      if (exit.entry.isInTransaction || !lifetimes.mayRunAgain(exit, error)) return;
+
+      if (has(error, Status.ClosedOrReplaced) || !lifetimes.isFoundAgain(exit, error)) {
+        this.#unconfirmed.add(error);
+      }
+      this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
+    },
+    nextCall: ({ operation, producer, runner }, errors) => {
+      // Not a reuse by the program: a runner's own begin, or that of a queue's worker, whose error goes to
+      // the code that added the task.
+      if (operation !== 'begin' || runner || behaviourOf(this.interpreter.entry).passesErrorsOn) {
+        return;
+      }
+      for (const error of errors) {
+        if (this.#kept.has(error) && error.producer === producer) {
+          this.#noteReuse(error);
+        }
+      }
+    },
+  } satisfies Observer;
+
+  /** Call it once all entry points have run. */
+  all(): Kept[] {
+    const { fates } = this;
+    for (const [error, collection] of this.#collections) {
+      if (this.#pools.has(collection)) {
+        this.#noteReuse(error);
+      }
+    }
+    const cached = [...this.#unconfirmed].filter((error) =>
+      error.origins.every((origin) => fates.isCached(error, origin)),
+    );
+    // If the producer stays cached after one error of an operation, and the next call replaces it after
+    // another, then that other error has set a flag.
+    const operationsWithCachedError = new Set(
+      cached.flatMap(({ origins }) => origins.map(({ site }) => site)),
+    );
+    const isFlagged = (error: ErrorRecord): boolean =>
+      error.origins.some(
+        (origin) => operationsWithCachedError.has(origin.site) && fates.isReplacedLater(error, origin),
+      );
+    return [...this.#kept.values()].filter(
+      ({ error }) => !this.#unconfirmed.has(error) || cached.includes(error) || isFlagged(error),
+    );
+  }
+}

@@ -1,0 +1,120 @@
+/*
+ * Rule: no-defunct-producer-reuse
+ *
+ * Reports an entry point that runs repeatedly and keeps a producer that an error has made unusable, so that
+ * the next request, message or tick gets it. Reports nothing if the handler calls unknown code of the
+ * project, which may end the process. A failed begin is not detected.
+ *
+ * Reported, in a route:
+ *   await transact(record);
+ * Accepted:
+ *   await transact(record).catch(() => process.exit(1));
+ */
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { creationSiteOf, type Value } from '../../domain/values.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
+import type { Exit } from '../../engine/interpreter.js';
+import { lastingVariants } from '../../kafka/errors/effects.js';
+import { isInRunner } from '../../kafka/runner.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
+import { swallowingHandlerOf, producerKeyOf } from '../queries/report-sites.js';
+
+/** An error after which the next call begins a transaction on the same producer. */
+interface Suspect {
+  readonly error: ErrorRecord;
+  readonly origin: ErrorOrigin;
+  readonly begin: Site;
+}
+
+export const keptProducer: Check = (context) => {
+  const { interpreter } = context;
+  const suspects: Suspect[] = [];
+  /**
+   * The producers that a runner's factory returns without creating them, as in `() => sharedProducer`, each
+   * with the place where that runner is created.
+   */
+  const reusedByFactory = new Map<Value, Site>();
+  /** For each failed operation, whether its paths without a second error all replace the producer or exit. */
+  const isRecovered = new Map<Site, boolean>();
+  /** The errors of the paths on which an entry point throws. */
+  const thrown = new Set<ErrorRecord>();
+
+  function noteWhetherSoleErrorRecovers(exit: Exit): void {
+    const [error, otherError] = exit.state.errors;
+    // A `side` exit is the end of a listener that ran in the middle of this path, not of the entry point.
+    if (!error?.table || otherError || exit.kind === 'side') return;
+
+    for (const { site } of certainOrigins(error, lastingVariants(error.table))) {
+      // Another path has kept the producer already.
+      if (isRecovered.get(site) === false) continue;
+      const fate = context.fates.fateAtExit(exit, error);
+      isRecovered.set(site, fate === 'exits' || fate === 'replaced');
+    }
+  }
+
+  function causeOf({ error, origin }: Suspect): { detail: DetailOf<'defunct-reuse'>; related: Site } {
+    // The handler does recover, unless its abort fails first.
+    if (error.abort && isRecovered.get(origin.site)) return { detail: 'failed-abort', related: error.abort };
+    const isReconnected = has(error, Status.ClosedOrReplaced | Status.Reconnected);
+    return { detail: isReconnected ? 'reconnected' : 'next-call', related: origin.site };
+  }
+
+  return {
+    exit(exit) {
+      if (exit.kind === 'throw') for (const error of exit.state.errors) thrown.add(error);
+      noteWhetherSoleErrorRecovers(exit);
+    },
+    operation({ runner, producer, site }) {
+      const creation = creationSiteOf(producer);
+      // Look for a runner whose factory returns an existing producer, as `() => sharedProducer` does.
+      if (!runner?.site || !creation || creation.chain.some(isInRunner)) return;
+
+      const isInLintedFile = runner.site.at.file === interpreter.project.linted.file;
+      reusedByFactory.set(producer, isInLintedFile ? runner.site : site.beside(runner.site.at));
+    },
+    raised(_state, { producer, origins: [origin] }) {
+      const site = reusedByFactory.get(producer);
+      if (site && origin) {
+        reportError(context, origin, {
+          kind: 'defunct-reuse',
+          detail: 'factory',
+          site,
+          producer: producerKeyOf(producer),
+        });
+      }
+    },
+    nextCall({ operation, producer, runner, session, site }, errors) {
+      // Skip a runner, which replaces its own producer, and a producer that is an argument, since the next
+      // call may get another.
+      if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.origins[0]?.site)) return;
+      // A producer that is still closed, or was replaced and not connected again, is left to
+      // half-recovery.ts.
+      if (session.isClosed || session.renewal === 'done') return;
+      for (const error of errors) {
+        // The handler has replaced the producer, but this call still gets the old one. See half-recovery.ts.
+        const isStale = has(error, Status.Replaced) && session.phase === 'unknown';
+        if (!error.table || error.producer !== producer || isStale) continue;
+        for (const origin of certainOrigins(error, lastingVariants(error.table))) {
+          suspects.push({ origin, begin: site, error });
+        }
+      }
+    },
+    finish() {
+      for (const suspect of suspects) {
+        const { origin, begin, error } = suspect;
+        reportError(context, origin, {
+          kind: 'defunct-reuse',
+          ...causeOf(suspect),
+          site: begin,
+          // If the entry point throws, even the abort's error instead of this one, no handler is blamed.
+          swallowedBy: thrown.has(error) ? undefined : swallowingHandlerOf(error, origin),
+          onlyLogsAndResponds: context.fates.onlyLogsAndResponds(origin),
+          producer: producerKeyOf(error.producer),
+          unless: () => context.fates.silenceReasonOf(error, origin),
+        });
+      }
+    },
+  };
+};

@@ -1,0 +1,56 @@
+/*
+ * Finds the handlers that rethrow, close the producer or exit only for the fatal errors that they list:
+ *
+ *   catch (error) { if (error instanceof ProducerFencedException) throw error; return false; }
+ *
+ * Their result does not tell the caller to recover, because that is what the throw is for. An importer that
+ * recovers all the same is found by results/notes/heeded-statuses.ts.
+ */
+import { appendTo } from '../../../support/multimap.js';
+import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
+import type { ErrorOrigin } from '../../domain/errors.js';
+import { errorNamedIn } from '../../domain/named-tests.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { Fact, State } from '../../domain/state.js';
+import { isSubset, overlap, without } from '../../domain/variants.js';
+import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
+import { soleError } from './fates/recoveries.js';
+
+const [FATAL] = SKIPPED_RECOVERY.categories;
+
+/** Whether a path has passed a test such as `isFenced(error)`, which the analysis cannot evaluate. */
+function namesFatalError({ term, holds }: Fact): boolean {
+  const name = holds ? (errorNamedIn(term)?.exception ?? '') : '';
+  return isRowId(name) ? categoryOf(name, 'commit') === FATAL : name === categoryDoc(FATAL).baseException;
+}
+
+const variantsOfAll = (origins: readonly ErrorOrigin[]): bigint =>
+  origins.reduce((all, { mask }) => all | mask, 0n);
+
+export class ListedFatalErrors {
+  /** For each handler, the error origins for which it has thrown, closed or exited. */
+  readonly #escalated = new Map<Site | undefined, ErrorOrigin[]>();
+
+  /** Records a throw, a close or an exit. Behind an unknown test, only one like `isFenced(error)` counts. */
+  noteEscalation(state: State, site: Site): void {
+    for (const origin of soleError(state)?.origins ?? []) {
+      const { handler, doubt } = origin;
+      if (handler && isWithin(site, handler) && (!doubt || state.facts.some(namesFatalError))) {
+        appendTo(this.#escalated, handler, origin);
+      }
+    }
+  }
+
+  /** Whether an error origin is the unknown error, and its handler escalates only some other fatal errors. */
+  omits({ call, site, mask, handler }: ErrorOrigin): boolean {
+    if (!call) return false;
+    const unknown = mask & unknownVariants(call.table);
+    const fatal = without(variantsOfMistake(call.table, SKIPPED_RECOVERY), shapelessVariants(call.table));
+    const escalations = this.#escalated.get(handler)?.filter((other) => other.site === site) ?? [];
+    const escalated = variantsOfAll(escalations);
+    // A handler that escalates every error of the client, as `if (error instanceof KafkaJSError) throw error`
+    // does, omits none.
+    const coversClient = isSubset(fatal, variantsOfAll(escalations.filter(({ doubt }) => !doubt)));
+    return overlap(escalated, fatal) && !isSubset(unknown, escalated) && !coversClient;
+  }
+}

@@ -1,0 +1,219 @@
+/*
+ * Finds the paths on which an unknown error leaves its producer in use. Each is a suspect: it is a mistake
+ * only if another path of the same function recovers, which shows that the recovery is this function's job.
+ * skipped-recovery.ts, bypassed-recovery.ts and unrecovered-operation.ts each make one such comparison.
+ */
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
+import { DoubtReason } from '../../domain/doubts.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { isSubset, overlap, without, type VariantTable } from '../../domain/variants.js';
+import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
+import { ALL_VARIANTS, certainOrigins, reportError, type CheckContext } from '../check.js';
+import type { SilenceReason } from '../silence-reason.js';
+import type { Fates } from './fates/fates.js';
+import { isKeptInCall } from './fates/fate.js';
+import { Recoveries, soleError, type Recovered, type Recovery } from './fates/recoveries.js';
+import { StoredTests } from './stored-tests.js';
+import { addTo } from '../../../support/multimap.js';
+import { BypassedHandlers } from './fates/bypassed-handlers.js';
+import { KeptErrors, type Kept } from './kept-errors.js';
+import { oncePer } from '../../../support/memoize.js';
+import type { Observer } from '../../kafka/events.js';
+
+/** The doubts that do not change which errors take a path: all but an undecided test of the error itself. */
+const TESTS_OF_STATE = ~DoubtReason.ErrorTest;
+
+/** The unknown errors of an operation on a path that keeps their producer. */
+export interface Suspect extends Kept {
+  readonly origin: ErrorOrigin;
+  readonly table: VariantTable;
+  /** The variants of the operation after which some path keeps the producer. */
+  readonly keptVariants: bigint;
+  /** The recoveries from the other errors of the same operation. */
+  readonly recovered: Recovered | undefined;
+}
+
+/** Whether a path has closed the producer that it keeps. */
+export const isClosed = ({ error }: Suspect): boolean => has(error, Status.ClosedOrReplaced);
+
+/**
+ * Whether the producer is kept after some error that can be recognised as the client's. In this example, only
+ * a plain `Error` skips the recovery, and that is probably the application's own:
+ *
+ *   catch (error) { if (error instanceof KafkaJSError) await renew(); throw error; }
+ */
+function keepsAfterClientError({ table, keptVariants }: Suspect): boolean {
+  const recognisable = without(variantsOfMistake(table, SKIPPED_RECOVERY), shapelessVariants(table));
+  return overlap(keptVariants, recognisable);
+}
+
+/** The recoveries that the suspect itself reaches on other paths. */
+export const recoveriesOf = ({ origin, recovered }: Suspect): Recovery[] =>
+  [...(recovered?.bySite.values() ?? [])].filter(({ mask }) => isSubset(origin.mask, mask));
+
+/** Records the recoveries that the next call completes, and returns the other paths. */
+function withoutDeferredRecoveries(fates: Fates, all: readonly Kept[], recoveries: Recoveries): Kept[] {
+  const kept: Kept[] = [];
+  for (const path of all) {
+    const { error, isThrown } = path;
+    const deferred = error.origins.filter((origin) => fates.isReplacedLater(error, origin));
+    for (const origin of deferred) recoveries.addDeferred(origin, isThrown);
+    if (deferred.length === 0) kept.push(path);
+  }
+  return kept;
+}
+
+/**
+ * The unknown errors of the paths that keep their producer. A recovery that a listener or the next call
+ * completes is added first.
+ */
+function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries: Recoveries): Suspect[] {
+  const kept = withoutDeferredRecoveries(fates, all, recoveries);
+
+  // For each operation, the variants after which the producer is kept. The paths that keep it open are
+  // counted separately, so that they can be compared with those that close it.
+  const keptOpen = new Map<Site, bigint>();
+  const keptClosed = new Map<Site, bigint>();
+  const keptVariantsFor = (error: ErrorRecord): Map<Site, bigint> =>
+    has(error, Status.ClosedOrReplaced) ? keptClosed : keptOpen;
+  for (const { error } of kept) {
+    for (const origin of error.origins) {
+      recoveries.addEvents(origin);
+    }
+    for (const { site, mask } of certainOrigins(error, ALL_VARIANTS, TESTS_OF_STATE)) {
+      keptVariantsFor(error).set(site, mask | (keptVariantsFor(error).get(site) ?? 0n));
+    }
+  }
+
+  return kept.flatMap((path) => {
+    const { error } = path;
+    const { table } = error;
+    if (!table) {
+      return [];
+    }
+    // An undecided test of a flag or a counter, such as `if (isStopping)`, does not excuse the path.
+    return certainOrigins(error, unknownVariants(table), DoubtReason.SharedFlag | DoubtReason.Progress)
+      .map((origin) => ({
+        ...path,
+        origin,
+        table,
+        keptVariants: keptVariantsFor(error).get(origin.site) ?? 0n,
+        recovered: recoveries.openTo(error, origin),
+      }))
+      .filter(keepsAfterClientError);
+  });
+}
+
+/** The code that may recover on a suspect's path, although the path itself does not. */
+function silenceReasonOf(
+  fates: Fates,
+  recoveries: Recoveries,
+  suspect: Suspect,
+  recovering: Recovered | undefined,
+): SilenceReason | undefined {
+  const { error, origin, isReused } = suspect;
+  return (
+    recoveries.otherRecoveryOf(origin, recovering, isReused && !isClosed(suspect)) ??
+    (isClosed(suspect) ? undefined : fates.silenceReasonOf(error, origin, isKeptInCall))
+  );
+}
+
+/** Closing the producer may be a way to give up. This tells whether the function is called again anyway. */
+function isUsedAfterClose(
+  fates: Fates,
+  recoveries: Recoveries,
+  suspect: Suspect,
+  recovering: Recovered | undefined,
+): boolean {
+  const { error, origin, isReused, isThrown } = suspect;
+  const { fate } = fates.fateAcrossPaths(error, origin);
+  // A function that also throws after it has replaced its producer expects to be called again after a throw.
+  const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
+  if (isThrown) return throwsAfterReplacing && (fate === 'closed' || fate === 'kept');
+  // Without a seen reuse, the caller is assumed to call again if it cannot tell the close from a recovery:
+  // neither path throws, and both have the same results and effects.
+  const isCalledAgain = isReused || (!throwsAfterReplacing && recoveries.looksAlike(origin, recovering));
+  return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, origin) !== 0n;
+}
+
+class Suspects {
+  readonly recoveries: Recoveries;
+  readonly bypasses: BypassedHandlers;
+  readonly storedTests = new StoredTests();
+  /** Several checks share this object. Only one may install the observer, or it would get events twice. */
+  readonly observer: Observer;
+  /** For each operation, the handlers that branch while they hold its unknown error. */
+  readonly #branching = new Map<Site, Set<Site | undefined>>();
+  readonly #keptErrors: KeptErrors;
+  #all: readonly Suspect[] | undefined;
+
+  constructor(private readonly context: CheckContext) {
+    this.recoveries = new Recoveries(context.interpreter);
+    this.#keptErrors = new KeptErrors(context.interpreter, context.fates);
+    this.bypasses = new BypassedHandlers(context.interpreter);
+
+    const recoveries = this.recoveries.observer;
+    const kept = this.#keptErrors.observer;
+    this.observer = {
+      ...kept,
+      replacing: recoveries.replacing,
+      bypassed: this.bypasses.bypassed,
+      tested: (state, test, site, isBranch) => {
+        this.storedTests.tested(state, test, site, isBranch);
+        if (isBranch) this.#noteBranch(state);
+      },
+      branched: this.#noteBranch,
+      operation(event) {
+        recoveries.operation(event);
+        kept.operation(event);
+      },
+      exit(exit) {
+        recoveries.exit(exit);
+        kept.exit(exit);
+      },
+    };
+  }
+
+  readonly #noteBranch = (state: State): void => {
+    const error = soleError(state);
+    const unknown = error?.table ? unknownVariants(error.table) : 0n;
+    for (const { site, mask, handler } of error?.origins ?? []) {
+      if (overlap(mask, unknown)) addTo(this.#branching, site, handler);
+    }
+  };
+
+  /** Ask only once all entry points have run. */
+  get all(): readonly Suspect[] {
+    return (this.#all ??= suspectsAmong(this.context, this.#keptErrors.all(), this.recoveries));
+  }
+
+  /** Whether a handler branches while it holds the error of a suspect. */
+  branchesIn(handler: Site, { origin }: Suspect): boolean {
+    return this.#branching.get(origin.site)?.has(handler) === true;
+  }
+
+  /**
+   * Whether a suspect is reported. If other code may recover, this records the silence reason for `explain`.
+   *
+   * @param recovering - The paths with which it is compared.
+   */
+  confirm(suspect: Suspect, recovering: Recovered | undefined): boolean {
+    const { context, recoveries } = this;
+    const { origin } = suspect;
+    const reason = silenceReasonOf(context.fates, recoveries, suspect, recovering);
+    if (!reason) {
+      return !isClosed(suspect) || isUsedAfterClose(context.fates, recoveries, suspect, recovering);
+    }
+    reportError(context, origin, {
+      kind: 'swallowed',
+      detail: 'skipped',
+      site: origin.site,
+      unless: () => reason,
+    });
+    return false;
+  }
+}
+
+export const suspectsOf = oncePer((context: CheckContext): Suspects => new Suspects(context));

@@ -1,0 +1,154 @@
+/*
+ * Rule: require-application-recoverable-path
+ *
+ * Reports a handler that recovers only from the errors that it lists, so that an unknown error leaves the
+ * producer in use.
+ *
+ * A function that replaces its producer shows that the recovery is its job, so its callers need not be known.
+ * One that only closes the producer or exits for the errors that it lists is reported only when another
+ * transaction is seen to begin on that producer.
+ *
+ * Reported:
+ *   try { await transact(record); }
+ *   catch (error) {
+ *     if (error.type === 'INVALID_PRODUCER_EPOCH') producer = await connectProducer();
+ *     throw error;
+ *   }
+ * Accepted:
+ *   try { await transact(record); }
+ *   catch (error) { producer = await connectProducer(); throw error; }
+ */
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
+import { has, Status, type Choice, type ErrorOrigin } from '../../domain/errors.js';
+import { contains, isWithin, type Site } from '../../domain/sites.js';
+import { union } from '../../domain/values.js';
+import { isSubset, overlap, without } from '../../domain/variants.js';
+import type { Interpreter } from '../../engine/interpreter.js';
+import { variantsOfMistake } from '../../kafka/errors/effects.js';
+import { isModelCode } from '../../project/project.js';
+import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
+import { divergence, functionAround } from '../queries/report-sites.js';
+import type { Recovery } from './fates/recoveries.js';
+import { oncePer } from '../../../support/memoize.js';
+import { recoveriesOf, suspectsOf, type Suspect } from './recovery-suspects.js';
+
+/** A path on which an unknown error keeps its producer, and a recovery that only the listed errors reach. */
+interface Skip extends Suspect {
+  readonly recovery: Recovery;
+}
+
+/** The recoveries that the listed errors reach and the suspect does not. */
+function skippedBy(suspect: Suspect): Recovery[] {
+  const { error, origin, table, recovered, keptVariants } = suspect;
+  if (!recovered) return []; // no error of this operation recovers, so none is listed
+
+  // The unknown error may recover on other paths, and this path may then be infeasible. It is reported only
+  // if it compares a counter, as in `if (++failures > 3)`, because both sides of such a test really occur.
+  const reachedBySuspect = recoveriesOf(suspect);
+  const maySuspectRecover = reachedBySuspect.some(
+    ({ site, handler }) => origin.doubt !== undefined || isWithin(site, handler),
+  );
+  if (maySuspectRecover && !has(error, Status.Counted)) return [];
+
+  // Only errors that need a new producer, or get one, count as listed. Exiting on a configuration error is
+  // not a recovery.
+  const needingRecovery = variantsOfMistake(table, SKIPPED_RECOVERY) | recovered.replaced;
+  const listed = without(table.raised, origin.mask) & needingRecovery;
+  const alwaysRecovered = without(listed, keptVariants);
+
+  return [...recovered.bySite.values()].filter((recovery) => {
+    // If the unknown error recovers on some paths, a listed error must recover on all to be treated better.
+    const favoursListed = overlap(recovery.mask, alwaysRecovered);
+    if (reachedBySuspect.includes(recovery)) return favoursListed && recovery.handler === origin.handler;
+    return maySuspectRecover ? favoursListed : overlap(recovery.mask, listed);
+  });
+}
+
+/**
+ * The tests at which the unknown error took one side and the errors that reach the recovery took the other.
+ */
+const decidingChoices = (origin: ErrorOrigin, { choices }: Recovery): Choice[] =>
+  origin.choices.filter(
+    ({ site, side, mask }) =>
+      side !== undefined &&
+      overlap(mask, origin.mask) &&
+      choices.some(
+        (other) => other.site === site && other.side === !side && !isSubset(origin.mask, other.mask),
+      ),
+  );
+
+/**
+ * Where to report: the handler, or, if it is a callback that passes its error on, the function that tests the
+ * error.
+ */
+function reportedSiteOf(interpreter: Interpreter, handler: Site, call: Site): Site {
+  const isCallback = interpreter.project
+    .moduleOf(handler.at.file)
+    ?.functions.some(({ at }) => at === handler.at);
+  if (!isCallback || contains(handler.at, call.at) || !isWithin(call, handler)) return handler;
+  return call.caller?.beside(functionAround(interpreter, call.at)) ?? handler;
+}
+
+function reportSkip(context: CheckContext, skip: Skip): void {
+  const { error, origin, table, recovery } = skip;
+  const choices = decidingChoices(origin, recovery).map(suspectsOf(context).storedTests.atOrigin);
+  // Blame the handler that tests the error. It may leave the recovery to a `finally` or the next iteration.
+  const deciding = choices.at(-1)?.handler;
+  const isDecidedEarlier =
+    deciding && (deciding.caller === recovery.handler.caller || !isWithin(recovery.site, recovery.handler));
+  const handler = isDecidedEarlier ? deciding : recovery.handler;
+  const offender = divergence(choices.at(-1)?.site ?? handler, recovery.site);
+
+  // Add to the report the fatal errors that the handler's list omits, which take the same path as the unknown
+  // error.
+  const omitted = without(variantsOfMistake(table, SKIPPED_RECOVERY), recovery.mask);
+  const mask = certainOrigins(error, omitted)
+    .filter((other) => other.site === origin.site)
+    .reduce((all, other) => all | other.mask, origin.mask);
+  reportError(
+    context,
+    { ...origin, mask, handler, choices },
+    {
+      kind: 'swallowed',
+      detail: 'skipped',
+      site: reportedSiteOf(context.interpreter, handler, offender),
+      offender,
+    },
+  );
+}
+
+/** The confirmed suspects, each with a recovery that a branch in its handler has made it skip. */
+export const skipsOf = oncePer((context: CheckContext): Skip[] => {
+  const suspects = suspectsOf(context);
+  return suspects.all.flatMap((suspect) => {
+    // A handler that does not test the error lists nothing, and one in a library model is not the user's.
+    const skipped = skippedBy(suspect).filter(
+      ({ handler }) => suspects.branchesIn(handler, suspect) && !isModelCode(handler.at),
+    );
+    const isConfirmed = skipped.length > 0 && suspects.confirm(suspect, suspect.recovered);
+    return isConfirmed ? skipped.map((recovery) => ({ ...suspect, recovery })) : [];
+  });
+});
+
+function reportSkips(context: CheckContext, skips: readonly Skip[]): void {
+  // A skip is certain if the producer is seen to be used again, or if the listed errors get a new one.
+  const certain = skips.filter(
+    ({ table, isReused, recovered, recovery }) =>
+      table.operation !== 'init' && (isReused || overlap(recovery.mask, recovered?.replaced ?? 0n)),
+  );
+  // Once a handler is certain to be wrong, also report the less certain errors that it skips, as part of the
+  // same mistake.
+  for (const handler of new Set(certain.map(({ recovery }) => recovery.handler))) {
+    const isHere = ({ recovery }: Skip): boolean => recovery.handler === handler;
+    for (const skip of union(certain, skips).filter(isHere)) {
+      reportSkip(context, skip);
+    }
+  }
+}
+
+export const skippedRecovery: Check = (context) => ({
+  ...suspectsOf(context).observer,
+  finish() {
+    reportSkips(context, skipsOf(context));
+  },
+});

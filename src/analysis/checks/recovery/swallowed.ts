@@ -1,0 +1,253 @@
+/*
+ * Rule: require-application-recoverable-path
+ *
+ * Reports a handler that catches an application-recoverable error and continues as if nothing had happened.
+ * This is decided when the path leaves its entry point or starts on other records. If an abort fails while
+ * cleaning up after another error, it is enough to log that failure, unless the same producer is then used
+ * for other records.
+ * Returning a status such as `false` is accepted, unless the handler rethrows the fatal errors that it lists.
+ *
+ * Reported:
+ *   try { await transact(record); } catch (error) { console.error(error); }
+ * Accepted:
+ *   try { await transact(record); } catch (error) { console.error(error); throw error; }
+ */
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
+import { DoubtReason } from '../../domain/doubts.js';
+import { has, Status, STORED, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import { contentsOf } from '../../domain/heap.js';
+import { contains, isWithin, entrySiteOf } from '../../domain/sites.js';
+import type { Session } from '../../domain/sessions.js';
+import type { State } from '../../domain/state.js';
+import { creationSiteOf } from '../../domain/values.js';
+import { errorsIn } from '../../engine/errors/error-flow.js';
+import type { Exit, Frame } from '../../engine/interpreter.js';
+import type { Location } from '../../ir/instructions.js';
+import { lastingVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
+import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
+import type { DetailOf } from '../finding-kind.js';
+import { ListedFatalErrors } from './listed-fatal-errors.js';
+import { divergence, userSite } from '../queries/report-sites.js';
+import { isUnrecovered } from './fates/fate.js';
+
+/** An error that a path has caught and not passed on. Other paths may still show a recovery. */
+interface CaughtError {
+  readonly origin: ErrorOrigin;
+  readonly error: ErrorRecord;
+  /** Its producer is closed, and then connected again. */
+  readonly isReconnected: boolean;
+}
+
+interface Suspect extends CaughtError {
+  /** The path has returned from its entry point. Otherwise it has gone on to other records. */
+  readonly hasReturned: boolean;
+  /**
+   * The path's other errors have all left the producer usable, so only this one makes it wrong to continue.
+   * The failure of a clean-up abort is reported only in that case.
+   */
+  readonly isOnlyFatalError: boolean;
+}
+
+const fatalOrigins = (error: ErrorRecord): ErrorOrigin[] =>
+  error.table
+    ? certainOrigins(error, variantsOfMistake(error.table, SKIPPED_RECOVERY), DoubtReason.SharedFlag)
+    : [];
+
+const isFromAbort = ({ table }: ErrorRecord): boolean => table?.operation === 'abort';
+
+/** If the producer has been used again, `no-defunct-producer-reuse` reports that use instead. */
+const isCaughtWithProducerUntouched = (error: ErrorRecord): boolean =>
+  has(error, Status.Caught) && !has(error, Status.ClosedOrReplaced | Status.Reused);
+
+/** Whether the code that the analysis can see has caught an error and done nothing about it. */
+const isIgnored = (error: ErrorRecord): boolean =>
+  isCaughtWithProducerUntouched(error) && !has(error, Status.Returned | Status.Surfaced | STORED);
+
+/** Whether a Kafka error was ignored, and has left its producer usable. */
+const isHarmless = (error: ErrorRecord): boolean =>
+  error.table !== undefined && isIgnored(error) && !(variantsOf(error) & lastingVariants(error.table));
+
+/** `for (const line of lines) await publish(line).catch((e) => failures.push(e))` keeps its errors. */
+const isCollectedInLoop = (error: ErrorRecord): boolean => error.loop !== undefined && has(error, STORED);
+
+/** Whether an abort cleans up after another error, or its transaction is not known to be open. */
+function isCleanUpAbort(state: State, session: Session): boolean {
+  const followsFailure = state.errors.some((error) => !isFromAbort(error));
+  const isKnownOpen = session.phase === 'open' && session.begin !== undefined;
+  return followsFailure || !isKnownOpen;
+}
+
+/**
+ * Whether a producer failed to connect or initialise in the function that created it, and the error left that
+ * function before the producer was stored anywhere.
+ */
+function wasNeverKept(
+  { heap }: State,
+  { producer, table }: ErrorRecord,
+  { site, handler }: ErrorOrigin,
+): boolean {
+  const creation = creationSiteOf(producer);
+  if (table?.operation !== 'init' || !creation || !handler) return false;
+
+  const depthOfCreation = divergence(creation, site).chain.length;
+  const depthOfHandler = divergence(handler, site).chain.length;
+  if (depthOfCreation <= depthOfHandler) return false; // the handler's function has the producer
+
+  const isStored = [...heap.values()].some((object) => contentsOf(object).includes(producer));
+  return !isStored;
+}
+
+/**
+ * Blames the right function in callback code. If the handler passes its error to a function that tests it and
+ * starts the next iteration, that function becomes the error origin's handler.
+ */
+function withDecidingHandler(origin: ErrorOrigin, innermost: Frame | undefined): ErrorOrigin {
+  const { handler, choices } = origin;
+  const test = choices.at(-1)?.site;
+  const isTestedByCallee = handler && test && isWithin(test, handler) && !contains(handler.at, test.at);
+  if (!isTestedByCallee) return origin;
+
+  for (let frame = innermost; frame; frame = frame.parent) {
+    if (frame.site === test.caller) return { ...origin, handler: frame.site.beside(frame.closure.fn.at) };
+  }
+  return origin;
+}
+
+/**
+ * The fatal origins of an error, if one path has caught it and neither passed it on nor recovered.
+ *
+ * @param others - The path's other errors.
+ */
+function unhandledOrigins(
+  { interpreter, fates }: CheckContext,
+  state: State,
+  error: ErrorRecord,
+  others: readonly ErrorRecord[],
+): CaughtError[] {
+  // This entry point was passed an open transaction by a known caller. The analysis of that caller decides
+  // whether the error is swallowed.
+  if (interpreter.entry?.isInTransaction) return [];
+
+  const afterConnect = fates.afterNextConnect(error);
+  if (!isCaughtWithProducerUntouched(afterConnect) || has(error, Status.Surfaced)) return [];
+  // If the abort failed too, report only the abort's error.
+  if (others.some(isFromAbort)) return [];
+
+  const isReconnected = has(afterConnect, Status.Reconnected);
+  return fatalOrigins(error)
+    .filter((origin) => !wasNeverKept(state, error, origin))
+    .map((origin) => ({ error, origin, isReconnected }));
+}
+
+function detailOf({ fates }: CheckContext, { error, origin, isReconnected }: Suspect): DetailOf<'swallowed'> {
+  const returnsStatus =
+    has(error, Status.Returned) || fates.effectsOf(origin).some(({ kind }) => kind === 'result');
+  if (returnsStatus) return 'status';
+  if (isReconnected) return 'reconnected';
+
+  const isTestedByHandler = origin.choices.some(({ handler }) => handler === origin.handler);
+  return isTestedByHandler ? 'listed' : 'untested';
+}
+
+/** Whether a path has come from the module's top level, and has run to its end. */
+const reachesEndOfScript = ({ interpreter }: CheckContext, { origin, hasReturned }: Suspect): boolean =>
+  hasReturned && entrySiteOf(origin.site).at === interpreter.project.linted.main.at;
+
+export const swallowed: Check = (context) => {
+  const { fates } = context;
+  const cleanUpAborts = new Set<Location>();
+  const suspects: Suspect[] = [];
+  /** The errors that a handler has turned into a status, such as `false`. `finish` picks the wrong ones. */
+  const withStatus: Suspect[] = [];
+  /** Finds the handlers that rethrow, close or exit for the fatal errors they list, and omit others. */
+  const fatalLists = new ListedFatalErrors();
+  /** The call frame in which the last operation ran. */
+  let lastFrame: Frame | undefined;
+
+  function addSuspect(suspect: Suspect): void {
+    if (has(suspect.error, Status.Returned)) withStatus.push(suspect);
+    else suspects.push(suspect);
+  }
+
+  function judgeAtOtherRecords(state: State, error: ErrorRecord, errors: readonly ErrorRecord[]): void {
+    // The program has kept the error for later, as with `failures.push(error)`.
+    if (has(error, STORED)) return;
+
+    const others = errors.filter((other) => other !== error);
+    for (const caught of unhandledOrigins(context, state, error, others)) {
+      addSuspect({
+        ...caught,
+        origin: withDecidingHandler(caught.origin, lastFrame),
+        hasReturned: false,
+        isOnlyFatalError: others.length > 0 && others.every(isHarmless),
+      });
+    }
+  }
+
+  function judgeAtReturn({ state, value }: Exit): void {
+    const taintOfResult = errorsIn(context.interpreter, state, [value], 'all');
+    for (const error of state.errors) {
+      const isInResult = (taintOfResult & error.bit) !== 0;
+      if (isInResult || isCollectedInLoop(error)) continue; // as with `return { error }`
+
+      const others = state.errors.filter((other) => other !== error);
+      for (const caught of unhandledOrigins(context, state, error, others)) {
+        addSuspect({ ...caught, hasReturned: true, isOnlyFatalError: false });
+      }
+    }
+  }
+
+  /** Withdraws a report: with `true` if there is no mistake, or with a reason if the code may be right. */
+  function silenceReasonOf({ origin, error, isOnlyFatalError }: Suspect): SilenceReason | true | undefined {
+    const isFromCleanUp =
+      origin.call?.table.operation === 'abort' && cleanUpAborts.has(userSite(origin.site).at);
+    if (isFromCleanUp && !isOnlyFatalError) return true;
+
+    return (
+      fates.silenceReasonOf(error, origin, isUnrecovered) ??
+      fates.failureSignalOf(origin, error, fatalLists.omits(origin)) ??
+      (fates.isHandledOnSomePath(origin) ? silenceReasonAt(origin.handler, 'other-path') : undefined)
+    );
+  }
+
+  return {
+    operation({ operation, state, site, session, invocation }) {
+      lastFrame = invocation.frame;
+      if (operation === 'close') fatalLists.noteEscalation(state, site);
+      if (operation === 'abort' && isCleanUpAbort(state, session)) cleanUpAborts.add(userSite(site).at);
+    },
+    step(state, _taint, kind, site) {
+      if (kind === 'throws') fatalLists.noteEscalation(state, site);
+    },
+    abandoned: judgeAtOtherRecords,
+    exit(exit) {
+      if (exit.kind === 'exit') fatalLists.noteEscalation(exit.state, exit.site);
+      if (exit.kind === 'return') judgeAtReturn(exit);
+    },
+    finish() {
+      // A status is not enough from a handler that rethrows other fatal errors:
+      // `if (error instanceof ProducerFencedException) throw error; return false;`
+      suspects.push(...withStatus.filter(({ origin }) => fatalLists.omits(origin)));
+
+      // The handlers after which the program may go on. Any other only ends a script, and gets other advice.
+      const continuingHandlers = new Set(
+        suspects
+          .filter((suspect) => !reachesEndOfScript(context, suspect))
+          .map(({ origin }) => origin.handler?.at),
+      );
+
+      for (const suspect of suspects) {
+        const { origin } = suspect;
+        if (!origin.handler) continue;
+        reportError(context, origin, {
+          kind: 'swallowed',
+          detail: detailOf(context, suspect),
+          site: origin.handler,
+          endsScript: !continuingHandlers.has(origin.handler.at),
+          unless: () => silenceReasonOf(suspect),
+        });
+      }
+    },
+  };
+};

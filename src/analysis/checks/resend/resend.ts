@@ -1,0 +1,236 @@
+/*
+ * Rule: no-transactional-send-retry
+ *
+ * Reports records that are sent again in the same transaction, after a retriable, abortable or configuration
+ * error of a send, flush, sendOffsets or commit, or after a timer has won a race against a send. A send that
+ * runs only after a failed send, as in its `catch`, counts too, unless its records are known to differ.
+ *
+ * Reported:
+ *   await tx.send(record).catch(() => tx.send(record));
+ * Accepted:
+ *   await tx.send(record).catch(() => process.exit(1));
+ */
+import { RESEND } from '../../../taxonomy/index.js';
+import { DoubtReason } from '../../domain/doubts.js';
+import {
+  has,
+  newStatus,
+  Status,
+  variantsOf,
+  type ErrorRecord,
+  type ErrorOrigin,
+} from '../../domain/errors.js';
+import { looksLikeRestart } from '../../name-guesses/recovery.js';
+import type { Site } from '../../domain/sites.js';
+import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
+import { overlap, type VariantTable } from '../../domain/variants.js';
+import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
+import { retriableStateVariants, retriableVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { compareInTransaction, repeatsRaceLoser } from '../../kafka/records/record-comparison.js';
+import { hasAdvanced } from '../../kafka/records/record-changes.js';
+import { isNextIteration, relationOf } from '../../kafka/errors/error-relations.js';
+import { about, certainOrAssumedOrigins, reportError, type Check, type CheckContext } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
+import type { SilenceReason } from '../silence-reason.js';
+import { FurtherSends } from './further-sends.js';
+import { divergence, outsideHelper, repetitionOf } from '../queries/report-sites.js';
+
+/**
+ * An error status: the retry after a failed flush, sendOffsets or commit has tested a counter, flag or
+ * collection, and so may skip the records that were already sent.
+ */
+const MAY_RESUME = newStatus();
+
+/** The errors of an operation after which it is a mistake to send the same records again. */
+const resentVariants = (table: VariantTable): bigint =>
+  variantsOfMistake(table, RESEND) | retriableStateVariants(table);
+
+/** The error origins of a failed send after which no record may be sent again. */
+function resentOrigins(error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
+  // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local
+  // queue, where nothing was sent.
+  const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
+  const ignoredDoubts =
+    DoubtReason.SharedFlag | DoubtReason.Progress | (mayBeFullQueue ? 0 : DoubtReason.ErrorTest);
+  return certainOrAssumedOrigins(error, resentVariants(table), ignoredDoubts);
+}
+
+/** The error origins of a failed send whose records are sent again. */
+const repeatedSendOrigins = (
+  event: OperationEvent,
+  error: ErrorRecord,
+  table: VariantTable,
+): ErrorOrigin[] =>
+  relationOf(error, event) === 'retry'
+    ? resentOrigins(error, table).filter((origin) => compareInTransaction(event, error, origin) === 'same')
+    : [];
+
+/**
+ * A call on the producer's holder that may have begun another transaction, as `manager.restartTransaction()`
+ * may. After a timeout the name must say so, because a retry often calls `deps.sleep()` or `this.onRetry()`.
+ */
+function restartBefore(
+  { fates }: CheckContext,
+  error: ErrorRecord,
+  origin: ErrorOrigin,
+): SilenceReason | undefined {
+  const mayBeTimeout = error.table && overlap(origin.mask, retriableVariants(error.table));
+  return fates.holderCallAfter(error, origin, mayBeTimeout ? looksLikeRestart : undefined);
+}
+
+/** Whether a send of unknown records may retry this error's call: a send, or a sendOffsets. */
+function mayBeRetriedBySend(event: OperationEvent, error: ErrorRecord): boolean {
+  const failedCall = failedCallAfterSends(error);
+  if (!failedCall) return error.table?.operation === 'send';
+  return failedCall === 'offsets' && !mayResume(event, error);
+}
+
+/** Reports a send that runs only after a failure, although its records are not known to be the same. */
+function reportFurtherSend(
+  context: CheckContext,
+  sends: FurtherSends,
+  event: OperationEvent,
+  error: ErrorRecord,
+): void {
+  const { interpreter } = context;
+  const { site } = event;
+  if (!error.table || !mayBeRetriedBySend(event, error)) return;
+  if (relationOf(error, event) !== 'continuation') return; // a known retry, or another transaction
+
+  // An undecided test may select only the application's own errors, after which the transaction can go on.
+  const mayBeApplicationError = ({ doubt, handler }: ErrorOrigin): boolean =>
+    ((doubt?.reasons ?? 0) & DoubtReason.ErrorTest) !== 0 &&
+    handler !== undefined &&
+    interpreter.applicationErrorHandlers.has(handler);
+  for (const origin of resentOrigins(error, error.table)) {
+    if (compareInTransaction(event, error, origin) !== 'unknown') continue;
+    reportError(context, origin, {
+      kind: 'resend',
+      detail: 'unproven',
+      site: repetitionOf(interpreter, error, origin, site),
+      offender: site,
+      related: origin.site,
+      isGuessed: true,
+      unless: () =>
+        sends.alsoFollowsSuccess(site, error, origin) ||
+        mayBeApplicationError(origin) ||
+        restartBefore(context, error, origin),
+    });
+  }
+}
+
+/**
+ * Whether a send goes on with the transaction of a failed call. One that also follows a successful flush is
+ * no retry.
+ */
+function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
+  if (!has(error, Status.Queued)) return relationOf(error, event) === 'continuation';
+  return (
+    relationOf(error, event) === 'retry' && (!event.isOnSuccessPath || isNextIteration(error, event.site))
+  );
+}
+
+/**
+ * Whether the records of a repeated send may be new: an index may continue where it stopped, or the next
+ * input may produce a record that looks the same.
+ */
+function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
+  if (!payload || hasFlag(payload, Flag.Counter) || has(error, MAY_RESUME)) return true;
+  // In `for (const order of orders) await tx.send(PING)`, the same record is sent anew for the next input.
+  return hasAdvanced(error) && payload.freshTerms.length === 0;
+}
+
+/**
+ * The error origins of a failed flush, sendOffsets or commit after which records that the transaction already
+ * has are sent again.
+ */
+function originsAfterSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
+  if (!continuesAfter(error, event) || mayResume(event, error)) return [];
+  return certainOrAssumedOrigins(error, resentVariants(table), DoubtReason.ErrorTest).filter(
+    (origin) => compareInTransaction(event, error, origin) === 'same',
+  );
+}
+
+/** Which call has failed, if it is a flush, sendOffsets or commit. Undefined for a send or any other call. */
+function failedCallAfterSends(error: ErrorRecord): 'flush' | 'offsets' | 'commit' | undefined {
+  if (has(error, Status.Queued)) return 'flush';
+  const failed = RESEND.operations.find((listed) => listed === error.table?.operation);
+  if (!failed || failed === 'send') return undefined;
+  return failed === 'commit' ? 'commit' : 'offsets';
+}
+
+/** How a failed send comes to be repeated at `site`. */
+function detailOfRepeatedSend(origin: ErrorOrigin, site: Site): DetailOf<'resend'> {
+  if (origin.call?.isOutside) return 'outside';
+  return origin.site.at === site.at ? 'loop' : 'handler';
+}
+
+/** Reports a send that repeats one that has lost a race against a timer, and is still pending. */
+function reportRepeatedRaceLoser({ interpreter, report }: CheckContext, event: OperationEvent): void {
+  const { site } = event;
+  const { raceLoser } = event.session;
+  if (!raceLoser || !repeatsRaceLoser(event)) return;
+  report({
+    ...about({ ...raceLoser.table, site: raceLoser.site }),
+    kind: 'resend',
+    detail: 'race',
+    site: outsideHelper(interpreter, divergence(raceLoser.site, site), site),
+    offender: site,
+    related: raceLoser.site,
+  });
+}
+
+export const resend: Check = (context) => {
+  /** The sends that repeat a fixed record even if nothing fails, as a loop that produces ten pings does. */
+  const repeatedWithoutFailure = new Set<Site>();
+  const sends = new FurtherSends();
+
+  /** Reports a send whose records are known to be in the transaction of a failed call already. */
+  function reportSameRecords(event: OperationEvent, error: ErrorRecord, table: VariantTable): void {
+    const { site } = event;
+    const failedCall = failedCallAfterSends(error);
+    const origins = failedCall
+      ? originsAfterSends(event, error, table)
+      : repeatedSendOrigins(event, error, table);
+    for (const origin of origins) {
+      reportError(context, origin, {
+        kind: 'resend',
+        detail: failedCall ?? detailOfRepeatedSend(origin, site),
+        site: repetitionOf(context.interpreter, error, origin, site),
+        offender: site,
+        related: failedCall ? site : origin.site,
+        unless: () =>
+          (failedCall === 'flush' && repeatedWithoutFailure.has(site)) ||
+          restartBefore(context, error, origin),
+      });
+    }
+  }
+
+  return {
+    repeated(state, loop) {
+      sends.noteIteration(state, loop);
+    },
+    branched(state, test, { loopExit }) {
+      const testsProgress = test.kind !== 'constant' && hasFlag(test, PROGRESS | Flag.Shared);
+      if (loopExit || !testsProgress) return; // a loop's own test skips no records
+      const retried = errorsWhere(state, (error) => !!error.loop && !!failedCallAfterSends(error));
+      mark(state, retried, MAY_RESUME);
+    },
+    operation(event) {
+      const { state, site, operation, payload } = event;
+      if (operation !== 'send') return;
+      sends.noteSend(event);
+      const repeatsFixedRecord = payload?.freshTerms.length === 0 && event.session.payloads.includes(payload);
+      if (state.isOnSuccessPath && repeatsFixedRecord) repeatedWithoutFailure.add(site);
+
+      reportRepeatedRaceLoser(context, event);
+      for (const error of state.errors) {
+        // After an abort, the records may be sent again.
+        if (!error.table || error.abort) continue;
+        reportFurtherSend(context, sends, event, error);
+        reportSameRecords(event, error, error.table);
+      }
+    },
+  };
+};

@@ -1,0 +1,67 @@
+/*
+ * Rule: no-abort-after-commit
+ *
+ * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then
+ * exits, or rethrows the error and closes or replaces the producer.
+ *
+ * Reported:
+ *   try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }
+ * Accepted:
+ *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
+ *   await tx.commit();
+ */
+import type { ErrorRecord } from '../../domain/errors.js';
+import { inDoubtVariants } from '../../kafka/errors/effects.js';
+import { relationOf } from '../../kafka/errors/error-relations.js';
+import { certainOrigins, type Check } from '../check.js';
+import { silenceReasonAt } from '../silence-reason.js';
+import { CleanUpAborts } from '../queries/clean-up-aborts.js';
+import { callFrom } from '../queries/report-sites.js';
+
+/** Whether a commit has raised an error, or the application has thrown it after a commit succeeded. */
+const isAfterCommit = ({ table, origins }: ErrorRecord): boolean =>
+  table ? table.operation === 'commit' : origins.some(({ commit }) => commit);
+
+/** Whether an error gets here without a doubt, and does not come from the begin of another transaction. */
+const isCertainAndNotFromBegin = (error: ErrorRecord): boolean =>
+  certainOrigins(error).length > 0 && error.table?.operation !== 'begin';
+
+export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
+  const cleanUps = new CleanUpAborts();
+  return {
+    operation(event) {
+      const { state, site, operation, session, client } = event;
+      // The transaction's state is not known once unknown code has got it, or its producer is closed.
+      if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
+
+      // The error whose handler makes this abort: the last one that does not come from an earlier abort.
+      const earlier = state.errors.findLast(({ table }) => table?.operation !== 'abort')?.origins[0];
+      const parts = {
+        kind: 'abort-after-commit',
+        site: callFrom(earlier?.handler, site),
+        offender: site,
+        related: session.end,
+        client,
+        operation: 'commit',
+        call: session.end ?? site,
+        unless: () => (cleanUps.has(site) ? silenceReasonAt(site, 'clean-up-abort') : undefined),
+      } as const;
+
+      if (session.phase === 'committed' && state.errors.every(isCertainAndNotFromBegin)) {
+        report({ ...parts, detail: 'done', earlier });
+      }
+
+      // What remains is an abort after a commit that has failed, but may have taken effect.
+      if (session.phase !== 'committing') return;
+      for (const error of state.errors) {
+        if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
+        for (const origin of certainOrigins(error, inDoubtVariants(error.table))) {
+          report({ ...parts, detail: 'doubt', call: origin.site, origin });
+        }
+      }
+    },
+    exit(exit) {
+      cleanUps.note(interpreter, fates, exit, exit.state.errors.filter(isAfterCommit));
+    },
+  };
+};

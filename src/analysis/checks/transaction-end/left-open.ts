@@ -1,0 +1,165 @@
+/*
+ * Rule: require-transaction-end
+ *
+ * A transaction is still open when its entry point ends or the next one begins, and no other code can end it.
+ *
+ * Reported:
+ *   const tx = await producer.transaction();
+ *   if (records.length === 0) return;
+ *   await tx.commit();
+ * Accepted:
+ *   if (records.length === 0) return;
+ *   const tx = await producer.transaction();
+ *   await tx.commit();
+ */
+import type { Operation } from '../../../taxonomy/index.js';
+import { addTo } from '../../../support/multimap.js';
+import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import type { Session } from '../../domain/sessions.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { creationSiteOf, isCreatedJavaProducer, type Value } from '../../domain/values.js';
+import { maskOf, without } from '../../domain/variants.js';
+import type { Exit } from '../../engine/interpreter.js';
+import { about, ALL_VARIANTS, certainOrigins, type Check, type CheckReport } from '../check.js';
+import type { SilenceReason } from '../silence-reason.js';
+import { isExportedOrReturned, outliving } from '../queries/exits.js';
+import { Transactions } from '../queries/report-sites.js';
+import type { DetailOf } from '../finding-kind.js';
+import { isUnrecovered } from '../recovery/fates/fate.js';
+
+/**
+ * Whether an error leaves a transaction that must be aborted. It does not after a fatal error or a recovery,
+ * and the outcome of a failed commit or abort is uncertain.
+ */
+function needsAbort(error: ErrorRecord): boolean {
+  const { table } = error;
+  if (has(error, Status.ClosedOrReplaced) || table?.operation === 'abort' || table?.operation === 'commit') {
+    return false;
+  }
+
+  const survivable = table ? without(table.raised, maskOf(table, 'application-recoverable')) : ALL_VARIANTS;
+  return certainOrigins(error, survivable).length > 0;
+}
+
+/** Whether a transaction is certainly open, and the path has to end it. */
+const isOpen = (state: State, session: Session): boolean =>
+  session.phase === 'open' &&
+  !session.isClosed &&
+  !session.isEscaped &&
+  !session.doubt &&
+  state.errors.every(needsAbort);
+
+/**
+ * A transaction that is left open with a client that has no transaction object. Any code that can reach the
+ * producer may still end it.
+ */
+interface OpenOnProducer {
+  readonly report: CheckReport;
+  readonly producer: Value;
+  readonly hasFailed: boolean;
+}
+
+export const leftOpen: Check = ({ interpreter, report, fates }) => {
+  const transactions = new Transactions();
+  const reports: CheckReport[] = [];
+  const onProducers: OpenOnProducer[] = [];
+  /** For each producer, its operations on paths without a begin, as in a `stop()` method. */
+  const operationsWithoutBegin = new Map<Value, Set<Operation>>();
+  /** The producers on which some path aborts a transaction that it has begun. */
+  const abortedAfterBegin = new Set<Value>();
+  /**
+   * The begins whose result is used as a transaction object, as with kafkajs. A method that closes the
+   * producer is not meant to end these.
+   */
+  const withHandle = new Set<Site>();
+
+  /** Closing or replacing the producer ends its transaction too. */
+  function possibleRecovery(error: ErrorRecord | undefined): SilenceReason | undefined {
+    const reasons = error?.origins.map((origin) => fates.silenceReasonOf(error, origin, isUnrecovered));
+    return reasons?.every(Boolean) ? reasons[0] : undefined;
+  }
+
+  /** The report of a session's open transaction. Undefined if it has not begun on this path. */
+  function reportOf(
+    { client, begin }: Session,
+    detail: DetailOf<'left-open'>,
+    related?: Site,
+    error?: ErrorRecord,
+  ): CheckReport | undefined {
+    if (!begin) return undefined;
+    return {
+      ...about({ client, operation: 'begin', site: begin }),
+      kind: 'left-open',
+      detail,
+      related,
+      earlier: error?.origins[0],
+      unless: () => possibleRecovery(error),
+    };
+  }
+
+  function noteOpenAtExit({ state, kind, entry }: Exit, session: Session): void {
+    const [error] = state.errors;
+    const described =
+      kind === 'throw'
+        ? reportOf(session, 'throws', undefined, error)
+        : reportOf(session, 'returns', state.lastReturn, error);
+    if (!described) return;
+
+    const found = { ...described, endsScript: entry.kind === 'module' };
+    const { producer, handle } = session;
+    if (handle === producer) onProducers.push({ report: found, producer, hasFailed: error !== undefined });
+    else reports.push(found);
+  }
+
+  /** Whether other files can reach the producer, or another function of this file may end its transaction. */
+  function mayBeEndedElsewhere({ report: found, producer, hasFailed }: OpenOnProducer): boolean {
+    // A wrapper may have other methods that end a transaction, as in `finally { await producer.destroy(); }`.
+    if (isCreatedJavaProducer(producer)) return true;
+    const isCreatedHere = creationSiteOf(producer)?.at.file === interpreter.project.linted.file;
+    if (!isCreatedHere || isExportedOrReturned(interpreter, producer)) return true;
+
+    const elsewhere = operationsWithoutBegin.get(producer);
+    if (elsewhere?.has('close') && !withHandle.has(found.call)) return true;
+    if (elsewhere?.has('abort')) return true; // as in a `rollBack()` method
+    // A transaction that has failed needs an abort, so one on any path counts. Any other needs a commit.
+    return hasFailed ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
+  }
+
+  return {
+    operation({ state, site, operation, session, producer, call, method, invocation }) {
+      transactions.note(call);
+      if (!session.begin) addTo(operationsWithoutBegin, producer, operation);
+      else if (operation === 'abort') abortedAfterBegin.add(producer);
+      if (operation !== 'begin') return;
+
+      if (method.returns === 'this' && !invocation.code?.isDiscarded) withHandle.add(site);
+      // This is a second begin. A call that has not been awaited yet may still end the first transaction.
+      if (!isOpen(state, session) || state.pending.length > 0) return;
+      const found = reportOf(session, 'again', site, state.errors[0]);
+      if (found) reports.push(found);
+    },
+    ended(state, _site, reason) {
+      // The handler reads a variable of its `try` block, so it throws a ReferenceError and ends nothing.
+      if (reason !== 'out-of-scope') return;
+      for (const session of state.sessions) {
+        const found = session.phase === 'open' && reportOf(session, 'stranded');
+        if (found) reports.push(found);
+      }
+    },
+    exit(exit) {
+      const { state, kind } = exit;
+      if (kind !== 'return' && kind !== 'throw') return;
+      const open = state.sessions.filter((session) => session.begin && isOpen(state, session));
+      if (open.length === 0) return;
+
+      // Other code can end a transaction that is returned or stored.
+      const kept = outliving(interpreter, exit);
+      for (const session of open) if (!kept.has(session.handle)) noteOpenAtExit(exit, session);
+    },
+    finish() {
+      for (const open of onProducers) if (!mayBeEndedElsewhere(open)) reports.push(open.report);
+      for (const found of reports) report({ ...found, site: transactions.callTo(found.site, found.site) });
+    },
+  };
+};

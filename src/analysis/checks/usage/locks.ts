@@ -1,0 +1,263 @@
+/*
+ * Recognises what may keep two invocations of an entry point from running their transactions at once. Any of
+ * these is called a lock:
+ *
+ *   if (isBusy) return;                       // a test of a shared flag
+ *   tail = tail.then(transact);               // a promise queue
+ *   const release = await mutex.acquire();    // a library's lock
+ *   await withLock(transact);                 // an unknown wrapper
+ *
+ * Nothing proves that the lock works. A possible lock is enough to silence `no-concurrent-transactions`.
+ */
+import {
+  looksLikeDatabaseTransaction,
+  looksLikeReading,
+  looksLikeReadOrInsert,
+  looksLikeSerialDatabase,
+  looksLikeWriting,
+} from '../../name-guesses/locks.js';
+import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
+import { newMark, type State } from '../../domain/state.js';
+import type { TermOperator } from '../../domain/term-operators.js';
+import {
+  Flag,
+  hasFlag,
+  isCreatedJavaProducer,
+  libraryNameOf,
+  ownersOf,
+  shapeOf,
+  constantTextOf,
+  type Value,
+} from '../../domain/values.js';
+import type { Entry, Interpreter, Invocation } from '../../engine/interpreter.js';
+import { mayBeTested } from '../../ir/uses.js';
+import type { Observer } from '../../kafka/events.js';
+import { isLibraryModel } from '../../models/index.js';
+import { isRequestBody } from '../../models/request-bodies.js';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
+import { SkippedHelpers } from './skipped-helpers.js';
+import { divergence, isBefore } from '../queries/report-sites.js';
+
+/** A mark on a path that has passed something that may serialise invocations. */
+export const MAY_HOLD_LOCK = newMark();
+
+/**
+ * The terms that cannot be a promise, such as the result of `JSON.parse()` that an async function returns.
+ */
+const NON_PROMISE_OPERATORS: ReadonlySet<TermOperator> = new Set([
+  'resource',
+  'await',
+  'built-in',
+  'method',
+  'part',
+  'template',
+  '+',
+]);
+
+/** Whether awaiting a value may wait for a lock. */
+function isUnknownWait(state: State, value: Value): boolean {
+  if (isRequestBody(value) || isCreatedJavaProducer(value)) return false;
+  // An unknown promise may be a lock. A library's is left to `libraryLockOf`, which looks for the release.
+  if (value.kind === 'term') {
+    return (
+      libraryNameOf(value) === undefined &&
+      shapeOf(value)?.is !== 'promise' &&
+      !NON_PROMISE_OPERATORS.has(value.op)
+    );
+  }
+  // A promise that other code settles. After a caught exception, it is taken to be the delay before a retry.
+  // A real lock is also awaited on the path without the exception.
+  return state.get(value)?.kind === 'deferred' && !state.hasCaught;
+}
+
+/**
+ * Whether a wait follows a begin in the same invocation, so that it cannot hold back the begin of another.
+ */
+const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
+  sessions.some(({ begin, phase }) => {
+    if (!begin || !isBefore(begin, wait)) return false;
+    // After a transaction has ended, a wait in the entry point itself (a call chain of length 1) may take the
+    // lock for the next one.
+    if (phase !== 'open' && divergence(begin, wait).chain.length <= 1) return false;
+    // In `publish(a); await publish(b)`, the first call is still running, so its begin is not our own.
+    return !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site));
+  });
+
+/** Whether a value that is shared may be a lock: a flag or a promise. */
+const isLockLike = (state: State, value: Value): boolean =>
+  value.kind === 'promise' ||
+  (value.kind === 'constant' && value.value === true) ||
+  state.get(value)?.kind === 'deferred';
+
+/**
+ * The part of a library function's name that names its object or package: `async-sema:Sema().` for
+ * `async-sema:Sema().acquire`.
+ */
+const ownerOf = (name: string): string => name.replace(/[^.:]*$/, '');
+
+/**
+ * Whether a call may release what an earlier call acquired: it calls the earlier result, as `release()` does
+ * after `release = await mutex.acquire()`, or another function of the same object.
+ */
+const mayRelease = (later: string, earlier: string): boolean =>
+  later.startsWith(`${earlier}()`) || (later !== earlier && ownerOf(later) === ownerOf(earlier));
+
+/** Whether a library function, such as `mongoose:model().findById`, neither takes nor releases a lock. */
+const isReading = (name: string): boolean => looksLikeReading(name.slice(ownerOf(name).length));
+
+/** Matches library names such as `pg:Pool().query().rows.length`, `….rowCount` and `….prepare().get()`. */
+const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\)\.get\(\)$/;
+
+/** A statement that writes, such as `UPDATE … RETURNING id`, may claim a row for one run. */
+const hasWritingSql = (value: Value): boolean =>
+  value.kind === 'term' ? value.args.some(hasWritingSql) : looksLikeWriting(constantTextOf(value) ?? '');
+
+/** Whether a test asks if a query has found rows. Two overlapping runs both find them, so that is no lock. */
+const isTestOfQuery = (test: Value): boolean =>
+  test.kind === 'term' && ['!', '===', 'nullish'].includes(test.op)
+    ? test.args.some(isTestOfQuery)
+    : QUERY_RESULT.test(libraryNameOf(test) ?? '') && !hasWritingSql(test);
+
+/** Observes a run, marks the paths that pass a possible lock, and says where that lock is. */
+export class Locks {
+  /**
+   * The values read from shared locations that are reassigned. Awaiting one may be a promise queue, as in
+   * `tail = tail.then(task)`.
+   */
+  readonly #reassignedValues = new Set<Value>();
+  /** The library functions that each entry point calls before a transaction, and after it. */
+  readonly #libraryCalls = new Map<Site, Record<'before' | 'after', Map<string, Site>>>();
+  /** The names of the library results that have been awaited, such as `async-sema:Sema().acquire()`. */
+  readonly #awaited = new Set<string | undefined>();
+  /** The calls such as `db.transaction(callback)`. They are no lock, but a statement in one may take one. */
+  readonly #databaseTransactions = new Set<Site>();
+
+  /** The first possible lock that each entry point, or its middleware, passes. */
+  readonly #firstLocks = new Map<Entry | undefined, SilenceReason | undefined>();
+  /** All the possible locks that some path passes. */
+  readonly #sites = new Set<Site>();
+  readonly #helpers: SkippedHelpers;
+
+  constructor(private readonly interpreter: Interpreter) {
+    this.#helpers = new SkippedHelpers(interpreter, MAY_HOLD_LOCK, ({ state, site }) => {
+      this.#noteLock(state, site, 'lock-name');
+    });
+  }
+
+  #noteLock(state: State, site: Site, reason: 'lock' | 'lock-name' = 'lock'): void {
+    state.marks |= MAY_HOLD_LOCK;
+    this.#sites.add(site);
+    if (!this.#firstLocks.has(this.interpreter.entry)) {
+      this.#firstLocks.set(this.interpreter.entry, silenceReasonAt(site, reason));
+    }
+  }
+
+  /** Whether a value comes from the `trx` of `db.transaction(async (trx) => …)`. */
+  #isDatabaseStatement(value: Value): boolean {
+    return ownersOf(value).some(
+      (owner) =>
+        owner.kind === 'term' &&
+        owner.op === 'unknown' &&
+        owner.site &&
+        this.#databaseTransactions.has(owner.site),
+    );
+  }
+
+  /** Whether a call inside `db.transaction(…)` may take a row's lock, which it holds until the end. */
+  #mayLockRow(callee: Value, call: Invocation): boolean {
+    const path = call.code?.path ?? [];
+    const sql = constantTextOf(call.args[0]);
+    // A statement that updates a row, or selects it for an update.
+    if ([...path, sql ?? ''].some(looksLikeWriting)) return true;
+    // An awaited helper of the project, or any other awaited call that is neither a read nor an insert.
+    if (call.code?.isAwaited && (callee.kind === 'closure' || !looksLikeReadOrInsert(path, sql))) return true;
+    return this.#helpers.namesLock(call);
+  }
+
+  #noteLibraryCall(name: string, { state, site }: Invocation): void {
+    const calls = this.#libraryCalls.get(entrySiteOf(site)) ?? { before: new Map(), after: new Map() };
+    this.#libraryCalls.set(entrySiteOf(site), calls);
+    const hasEndedTransaction = state.sessions.some(({ end }) => end);
+    calls[hasEndedTransaction ? 'after' : 'before'].set(name, site);
+  }
+
+  readonly observer: Observer = {
+    branched: (state, test, { loopExit }, site) => {
+      // A test of a shared or a local flag, as in `if (isBusy) return`. A loop's own test does not count.
+      if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit && !isTestOfQuery(test)) {
+        this.#noteLock(state, site);
+      }
+    },
+    readShared: (value) => {
+      if (value.kind !== 'constant') this.#reassignedValues.add(value);
+    },
+    storedShared: (state, value, site) => {
+      const { at } = site;
+      const isTestedCounter =
+        hasFlag(value, Flag.Counter) &&
+        mayBeTested(at, this.interpreter.project.moduleOf(at.file)?.functions ?? []);
+      if (isTestedCounter || isLockLike(state, value)) this.#noteLock(state, site);
+    },
+    awaited: (state, value, { site }) => {
+      const mayWait =
+        isUnknownWait(state, value) && !this.#isDatabaseStatement(value) && !isAfterOwnBegin(state, site);
+      // `defer` sets aside the wait for a skipped function of the project, to judge it by its body later.
+      if (this.#reassignedValues.has(value) || (mayWait && !this.#helpers.defer(value, site))) {
+        this.#noteLock(state, site);
+      }
+      this.#awaited.add(libraryNameOf(value));
+    },
+    calledUnknown: (callee, call, isWrapper) => {
+      const { state, site } = call;
+      this.#helpers.noteCall(callee, call);
+      const name = libraryNameOf(callee);
+      const path = call.code?.path ?? [];
+      // `db.transaction(callback)` is no lock, unless that database runs one transaction at a time.
+      if (isWrapper && name && !looksLikeSerialDatabase(name) && looksLikeDatabaseTransaction(path)) {
+        this.#databaseTransactions.add(site);
+        return;
+      }
+
+      if (isWrapper) this.#noteLock(state, site);
+      const isInDatabaseTransaction = site.chain.some((outer) => this.#databaseTransactions.has(outer));
+      if (isInDatabaseTransaction && this.#mayLockRow(callee, call)) this.#noteLock(state, site, 'lock-name');
+      if (name !== undefined && !isReading(name)) this.#noteLibraryCall(name, call);
+    },
+  };
+
+  /** What may be a lock on the path to a site: a flag, a wait, a wrapper or a library's queue. */
+  lockBefore({ marks }: State, site: Site): SilenceReason | undefined {
+    if (marks & MAY_HOLD_LOCK) {
+      return this.#firstLocks.get(this.interpreter.entry) ?? silenceReasonAt(site, 'lock');
+    }
+    const libraryCall = site.chain.find(({ at }) => isLibraryModel(at));
+    return silenceReasonAt(libraryCall, 'lock');
+  }
+
+  /**
+   * Whether a possible lock lies inside a call, on the way to a begin. Final once all entry points have run.
+   */
+  hasLockInside(call: Site, begin: Site): boolean {
+    const libraryCalls = begin.chain.filter(({ at }) => isLibraryModel(at));
+    return [...this.#sites, ...libraryCalls].some((lock) => isWithin(lock, call));
+  }
+
+  /** A function of the project that an entry point has awaited so far, and that may be a lock. */
+  lockingHelperOf(entry: Site): SilenceReason | undefined {
+    const call = this.#helpers.possibleLock(entry);
+    return call && (this.#firstLocks.get(this.interpreter.entry) ?? silenceReasonAt(call, 'lock'));
+  }
+
+  /**
+   * Where an entry point seems to take a library's lock: it awaits a library function before its
+   * transaction, and makes a call that may release it afterwards.
+   */
+  libraryLockOf(entry: Site): SilenceReason | undefined {
+    const { before = [], after = [] } = this.#libraryCalls.get(entry) ?? {};
+    const taken = [...before].find(
+      ([earlier]) =>
+        this.#awaited.has(`${earlier}()`) && [...after].some(([later]) => mayRelease(later, earlier)),
+    );
+    return silenceReasonAt(taken?.[1], 'lock');
+  }
+}

@@ -1,0 +1,63 @@
+/* Records the paths that the engine abandons, and why. */
+import { oncePer } from '../../../support/memoize.js';
+import type { Site } from '../../domain/sites.js';
+import type { Outcome, State } from '../../domain/state.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { namesBegin } from '../../selection/relevance.js';
+import type { Invocation, Limit, Interpreter, PathEnd } from '../interpreter.js';
+
+/** @param fn - The function that the path would have executed. */
+export function noteLimit(
+  interpreter: Interpreter,
+  kind: Limit['kind'],
+  site: Site,
+  state: State,
+  fn: IrFunction,
+): void {
+  // A wiring file runs only to supply dependencies. Its limits are reported when it is linted itself.
+  if (interpreter.wiring) return;
+  // A caller has steps in reserve until it reaches a transaction that no other file has checked.
+  const isInCaller = interpreter.reserve > 0;
+  const begins = fn.at.file === interpreter.project.linted.file && namesBegin(fn);
+  addLimit(interpreter, {
+    kind,
+    site,
+    isInCaller,
+    mayHideMistake: !isInCaller && (state.hasTransactionOrError || begins),
+  });
+}
+
+export function addLimit(interpreter: Interpreter, limit: Limit, entry?: IrFunction): void {
+  interpreter.limits.push(limit);
+  interpreter.coverage.noteGap('cut', interpreter.isValuesOnly, entry);
+}
+
+/** Records that an error is looked up in a table that was too large to evaluate. */
+export function noteOversizedTable(interpreter: Interpreter, { errors }: State, site: Site): void {
+  if (errors.some(({ table }) => table)) addLimit(interpreter, { kind: 'rows', site, mayHideMistake: true });
+}
+
+/**
+ * Counts the uses of `null` or `undefined` as an object or a function inside installed packages. See
+ * package-calls.ts.
+ */
+export const typeErrorsOf = oncePer<Interpreter, [], { count: number; areIgnored: boolean }>(() => ({
+  count: 0,
+  areIgnored: false,
+}));
+
+export const ignoresTypeErrorAt = (interpreter: Interpreter, { at }: Site): boolean =>
+  typeErrorsOf(interpreter).areIgnored && interpreter.project.isInstalled(at.file);
+
+/** Ends a path that reaches no exit. Nothing is concluded from it, and `explain` gives the reason. */
+export function endPath(
+  interpreter: Interpreter,
+  { state, site }: Pick<Invocation, 'state' | 'site'>,
+  reason: PathEnd,
+): Outcome[] {
+  if (reason === 'nullish' && interpreter.project.isInstalled(site.at.file)) {
+    typeErrorsOf(interpreter).count++;
+  }
+  interpreter.events.ended(state, site, reason);
+  return [];
+}

@@ -1,0 +1,45 @@
+/*
+ * Tells whether a run may have missed paths to some code. Each entry point has its own record of that, so a
+ * costly `relay()` withholds no report or fix in a `start()` that it never calls.
+ */
+import { oncePer } from '../../../support/memoize.js';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
+import { relevanceOf } from '../../selection/relevance.js';
+import type { Gap } from './coverage.js';
+import type { Interpreter } from '../interpreter.js';
+
+type Span = Pick<Location, 'file' | 'start' | 'end'>;
+
+const callersOf = oncePer((fn: IrFunction, module: IrModule): readonly IrFunction[] =>
+  [...relevanceOf(module, [], [fn]).functions].filter((caller) => caller !== module.main),
+);
+
+/**
+ * The functions of a module around a place, and those that may call them, judging by names. Empty for the top
+ * level and for other files.
+ */
+export function functionsLeadingTo(module: IrModule, { file, start, end }: Span): readonly IrFunction[] {
+  const around = module.functions.findLast(
+    ({ at }) => at.file === file && at.start <= start && end <= at.end,
+  );
+  return around && around !== module.main ? callersOf(around, module) : [];
+}
+
+/** The gaps of all entry points that reach a place, or that might have reached it on a missed path. */
+export function gapsAt({ coverage, project }: Pick<Interpreter, 'coverage' | 'project'>, at: Span): Set<Gap> {
+  const incomplete = [...coverage.entries].filter(([, { gaps }]) => gaps.size > 0);
+  const leading = incomplete.length > 0 ? functionsLeadingTo(project.linted, at) : [];
+  // Without such functions, as for the top level or another file, any entry point may lead there.
+  const mayReach = (entry: IrFunction, calls: ReadonlySet<IrFunction>): boolean =>
+    leading.length === 0 ||
+    entry === project.linted.main || // every entry point starts from the top level's state
+    leading.some((fn) => fn === entry || calls.has(fn));
+  const reaching = incomplete.filter(([entry, { calls }]) => mayReach(entry, calls));
+  return new Set(reaching.flatMap(([, { gaps }]) => [...gaps]));
+}
+
+/** Whether each error that can reach a test has been followed there. */
+export function hasFollowedErrorsTo(interpreter: Interpreter, test: Location): boolean {
+  const gaps = gapsAt(interpreter, test);
+  return !gaps.has('cut') && !gaps.has('lost-errors');
+}

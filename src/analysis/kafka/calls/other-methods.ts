@@ -1,0 +1,149 @@
+/* Runs the methods of a client that are no operations, such as `connect()`, `isActive()` and `pause()`. */
+import { profileOf } from '../../../clients/index.js';
+import { breaksOnFailedEnd } from '../../../clients/derived-facts.js';
+import { has, Status } from '../../domain/errors.js';
+import { isActive, type Session } from '../../domain/sessions.js';
+import { returning, type Outcome } from '../../domain/state.js';
+import type { Shape, Value } from '../../domain/values.js';
+import { invalidate, caughtErrors, mark } from '../../engine/errors/error-flow.js';
+import type { Interpreter } from '../../engine/interpreter.js';
+import { isMadeByHandler } from '../../engine/calls/observers.js';
+import { markStopped, STOPPED } from '../../engine/entry-points/second-call.js';
+import { kindOf } from '../api.js';
+import type { Creations } from '../creations.js';
+import { markPaused } from '../consumers/consumers.js';
+import type { ClientCall } from '../events.js';
+import { flushFailures } from './flush.js';
+import {
+  deferReadyListener,
+  emitReady,
+  listenerOf,
+  registerHandlers,
+  reportFailedDelivery,
+} from './listeners.js';
+import { completeByCallback, resultOf } from './completion.js';
+import type { Operations } from '../operations.js';
+
+/** The methods with which a consumer is told to deliver no more records. */
+const STOPPING: ReadonlySet<string> = new Set(['disconnect', 'close', 'stop', 'pause', 'unsubscribe']);
+
+export class OtherMethods {
+  constructor(
+    private readonly interpreter: Interpreter,
+    private readonly creations: Creations,
+    private readonly operations: Operations,
+  ) {}
+
+  /** The result of `transaction.isActive()`. */
+  #isActive({ client, producer, invocation: { state, site } }: ClientCall): Value {
+    const session = state.sessionOf(producer);
+    if (!session || session.phase === 'unknown' || session.isEscaped) {
+      return this.interpreter.values.term('result', [], { site });
+    }
+    // A commit or an abort that has failed leaves one of these two phases.
+    const isFailedEnd = session.phase === 'committing' || session.phase === 'aborting';
+    return this.interpreter.values.constant(
+      session.phase === 'open' || (isFailedEnd && !breaksOnFailedEnd(client)),
+    );
+  }
+
+  /** Whether a producer is connected, if its session shows that. No error disconnects it. */
+  #isConnected({ producer, invocation: { state } }: ClientCall): boolean | undefined {
+    const session = state.sessionOf(producer);
+    const errors = (this.interpreter.previous ?? state.errors).filter((error) => error.producer === producer);
+    if (session?.isClosed) {
+      // Only an error records a `connect()` after the close, so without one the answer is unknown.
+      return errors.length > 0 && !errors.some((error) => has(error, Status.Reconnected)) ? false : undefined;
+    }
+    // Unknown code that has received a new producer may have connected it.
+    if (session?.setup === 'new') return session.isEscaped ? undefined : false;
+    return errors.length > 0 || (session && isActive(session)) ? true : undefined;
+  }
+
+  /** Connects a producer. With kafkajs, a closed one is open again, and keeps the errors that it had. */
+  connect(event: ClientCall, session: Session, callback: Value | undefined): Outcome[] {
+    const { client, producer, invocation } = event;
+    const { state } = invocation;
+    const { initialisedBy, operationsOn } = profileOf(client).behaviour;
+    if (session.isClosed && operationsOn === 'handle') {
+      state.putSession({ ...session, isClosed: false });
+      state.updateErrors((error) =>
+        error.producer === producer
+          ? { ...error, status: error.status & ~(Status.ClosedOrReplaced | Status.Replaced) }
+          : error,
+      );
+    }
+    if (session.setup !== 'new') return this.call(event, callback); // only a first connect advances `setup`
+    state.putSession({ ...session, setup: initialisedBy === 'init' ? 'connected' : undefined });
+    const outcomes = emitReady(this.interpreter, event).flatMap((ready) =>
+      this.call({ ...event, invocation: { ...invocation, state: ready.state } }, callback),
+    );
+    for (const outcome of outcomes) outcome.state.unfinished = { producer, step: 'connect' };
+    return outcomes;
+  }
+
+  /** What a method that is no operation does to the transaction, to the consumer or to failed deliveries. */
+  #applyEffects(event: ClientCall): void {
+    const { interpreter } = this;
+    const {
+      method,
+      producer,
+      receiver,
+      name,
+      invocation: { state },
+    } = event;
+    if (method.role === 'local-end') {
+      const session = state.sessionOf(producer);
+      mark(state, caughtErrors(state), Status.Cancelled);
+      if (session) state.putSession({ ...session, phase: 'aborted' });
+    }
+
+    const isConsumer = kindOf(receiver) === 'consumer' || method.role === 'pause';
+    // Stopping a consumer that an error handler has just created leaves the original one running.
+    if (isConsumer && STOPPING.has(name) && !isMadeByHandler(state, receiver.site)) {
+      if (name === 'pause') markPaused(interpreter, event.invocation);
+      else markStopped(interpreter, event.invocation, state.errors.length > 0); // `isDueToFailure`
+    }
+    if (isConsumer && name === 'resume') state.marks &= ~STOPPED;
+
+    const onDelivery = state.errors.length === 0 ? listenerOf(event, 'delivery-report') : undefined;
+    if (!onDelivery) return;
+    const { project } = interpreter;
+    const isTransactional = this.creations.hasId(producer) ?? project.mayTransact(project.linted.main);
+    if (isTransactional) {
+      reportFailedDelivery(interpreter, event, onDelivery, (table) => this.operations.bitOf(table));
+    }
+  }
+
+  call(event: ClientCall, callback: Value | undefined): Outcome[] {
+    const { interpreter } = this;
+    const { method, invocation } = event;
+    const { state, site, args } = invocation;
+    if (method.role === 'is-active') return [returning(state, this.#isActive(event))];
+    const isConnected = method.role === 'is-connected' ? this.#isConnected(event) : undefined;
+    if (isConnected !== undefined) return [returning(state, interpreter.values.constant(isConnected))];
+
+    const result = resultOf(interpreter, event);
+    this.creations.noteResult(event, result);
+    this.#applyEffects(event);
+    const waiting = deferReadyListener(interpreter, event);
+    if (waiting) return waiting;
+    registerHandlers(interpreter, event);
+    // Each call of a method such as `consume(1)` returns other records.
+    if (result.kind === 'term' && result.freshTerms.includes(result)) invalidate(state, result);
+
+    // The function in `consume(listener)` has become an entry point above.
+    const isRecordListener = method.record === 'counted' && args.length === 1;
+    if (callback && !isRecordListener) {
+      const failures = flushFailures(interpreter, event, (table) => this.operations.bitOf(table));
+      return completeByCallback(interpreter, callback, [returning(state, result), ...failures], event);
+    }
+    if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];
+    if (method.returns !== undefined) {
+      return [returning(state, interpreter.values.settled(site, false, result))]; // a fulfilled promise
+    }
+    // The term of an unknown call lets the promise reject, like that of any other library.
+    const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };
+    return [returning(state, interpreter.values.term('call', [], { site, shape }))];
+  }
+}

@@ -1,0 +1,73 @@
+/* Recognises what a consumer gives to `eachMessage` and `eachBatch`. */
+import { typeOf } from '../../../clients/index.js';
+import { reachable } from '../../domain/reachability.js';
+import { fieldNameOf, nameIn, shapeOf, untyped, type Value } from '../../domain/values.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
+import type { Entry, Invocation, Interpreter } from '../../engine/interpreter.js';
+import { reachableFrom } from '../../../support/work-list.js';
+
+/** For the value `batch.messages` and the name `messages`, the value `batch`. */
+function objectWithField(value: Value | undefined, name: string): Value | undefined {
+  const field = value && untyped(value);
+  return field?.kind === 'term' && fieldNameOf(field) === name ? field.args[0] : undefined;
+}
+
+export const isBatchPayload = (shape: ReturnType<typeof shapeOf>): boolean =>
+  shape?.is === 'client' && shape.type === 'batchPayload';
+
+/** Whether an entry point is a consumer's `eachBatch`. */
+export const isBatchHandler = (entry: Entry | undefined): boolean => isBatchPayload(entry?.shapes?.[0]);
+
+const isBatch = (value: Value | undefined): boolean =>
+  isBatchPayload(shapeOf(objectWithField(value, 'batch')));
+
+/** Whether a value is `batch.messages`. */
+export const isBatchRecords = (value: Value | undefined): boolean =>
+  isBatch(objectWithField(value, 'messages'));
+
+export const isHighWatermark = (value: Value): boolean => isBatch(objectWithField(value, 'highWatermark'));
+
+/** Whether a value is the function `uncommittedOffsets` of a batch. */
+export const isUncommittedOffsets = (value: Value): boolean =>
+  isBatchPayload(shapeOf(objectWithField(value, 'uncommittedOffsets')));
+
+/** Whether the arguments of a call hold a value that passes a test, or that is computed from one. */
+export function derivesFrom(
+  interpreter: Interpreter,
+  { state, args }: Invocation,
+  test: (source: Value) => boolean,
+): boolean {
+  const sources = reachableFrom(reachable(interpreter.values, state, args, 'local'), (source) => [
+    ...(source.kind === 'term' ? source.args : []),
+    interpreter.awaited.get(source) ?? source,
+  ]);
+  return [...sources].some(test);
+}
+
+/** Whether a value is `batch.lastOffset`. */
+export const isEndOfBatch = (value: Value): boolean => isBatch(objectWithField(value, 'lastOffset'));
+
+/** Whether a value is the record or the records that a consumer has delivered to the running entry point. */
+export function isDelivered({ entry }: Interpreter, value: Value): boolean {
+  if (value.kind !== 'term') return false;
+  const { shape, op } = value;
+  if (op === 'consumed' || (isBatchHandler(entry) && isBatchRecords(value))) return true;
+  // `for await (const message of stream)`
+  if (op === 'element') return shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord === true;
+  if (op === 'parameter') return shape?.is === 'record' && entry?.shapes?.includes(shape) === true;
+  return isHandlerArgumentField(entry, value, 'message');
+}
+
+/** Whether a value is the field of that name of what `eachMessage` receives. */
+export const isHandlerArgumentField = (entry: Entry | undefined, value: Value, name: string): boolean =>
+  isHandlerArgument(entry, objectWithField(value, name));
+
+/** Whether a value is a parameter of the running entry point, and a consumer calls that with records. */
+const isHandlerArgument = (entry: Entry | undefined, value: Value | undefined): boolean =>
+  behaviourOf(entry).consumes === true && nameIn(value && untyped(value), 'parameter') !== undefined;
+
+/** Whether a value uses a handler's whole argument or batch: `render(event)`, but not `event.topic`. */
+export const usesHandlerArgument = ({ entry }: Interpreter, value: Value): boolean =>
+  value.kind === 'term' &&
+  !['field', 'typed'].includes(value.op) &&
+  value.args.some((arg) => isHandlerArgument(entry, arg) || isBatch(arg));

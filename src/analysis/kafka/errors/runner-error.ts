@@ -1,0 +1,23 @@
+/* The `TransactionError` with which the transaction runner rejects. */
+import { profileOf, type ErrorVariant } from '../../../clients/index.js';
+import { categoryOfError } from '../../../clients/overrides.js';
+import type { ErrorLayer } from '../../../clients/profile.js';
+import type { Value } from '../../domain/values.js';
+import { type VariantTable } from '../../domain/variants.js';
+import { scanFile } from '../../project/file-scan.js';
+
+export const RUNNER_ERROR = 'TransactionError';
+
+export const isRunnerErrorClass = (value: Value | undefined): boolean =>
+  value?.kind === 'closure' &&
+  value.fn.name === RUNNER_ERROR &&
+  scanFile(value.fn.at.file).runner !== undefined;
+
+/** The runner's error around one variant of a client's. */
+export function runnerErrorOf(variant: ErrorVariant, { client, operation }: VariantTable): ErrorLayer {
+  const profile = profileOf(client);
+  const category = categoryOfError(profile.id, variant, operation);
+  const isRefused = profile.behaviour.abortsAfterFailedCommit && category === 'producer-abortable';
+  const outcome = operation === 'commit' && !isRefused ? 'in-doubt' : 'aborted';
+  return { classes: [RUNNER_ERROR, 'Error'], fields: { name: RUNNER_ERROR, operation, outcome, category } };
+}
