@@ -57,7 +57,15 @@ const CLIENT_ID = `Literal[value=/^(${readFileSync(new URL('src/clients/profile.
   .join('|')})$/]`;
 
 export default defineConfig(
-  globalIgnores(['dist', 'esm', 'coverage', '.cache', 'examples', 'tests/programs', 'tests/fixtures']),
+  globalIgnores([
+    'dist',
+    'esm',
+    'coverage',
+    '.cache',
+    'examples',
+    'tests/corpus/programs',
+    'tests/corpus/fixtures',
+  ]),
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   {
     files: ['**/*.ts'],
@@ -79,7 +87,7 @@ export default defineConfig(
   { files: ['**/*.{js,mjs}'], extends: [tseslint.configs.strict, tseslint.configs.stylistic] },
   {
     // The runners are printed for users, who compare new versions with their copies.
-    ignores: ['runners/**', 'tests/cli/map/programs/**'],
+    ignores: ['runners/**', 'tests/unit/cli/map/programs/**'],
     rules: {
       curly: ['error', 'multi-line', 'consistent'],
       // Prettier wraps the code, but not the comments.

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { messageCoverage } from './tests/message-coverage/reporter.js';
+import { messageCoverage } from './tests/harness/message-coverage/reporter.js';
 import { IS_EXHAUSTIVE } from './tests/harness/thoroughness.js';
 
 /** Whether V8 has its quick optimising compiler beside the thorough one. */
@@ -8,12 +8,12 @@ const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 
 /** The folders of `tests` in each suite. All other folders are in `core`, which `npm test` runs. */
 const SUITES = {
-  analysis: ['analysis', 'integration', 'compare'],
+  analysis: ['unit/analysis', 'corpus/integration', 'corpus/compare'],
   // The manual, and the code that users copy from it.
-  manual: ['manual', 'guide', 'examples', 'runner'],
-  generated: ['oracle', 'refactorings'],
+  manual: ['docs/manual', 'docs/guide', 'docs/examples', 'docs/runner'],
+  generated: ['generated'],
   // These run other linters, or need a registry, pre-commit or Chromium.
-  hosts: ['hosts', 'packed'],
+  hosts: ['system/hosts', 'system/packed'],
 };
 
 /** Files that try many combinations. They run with `analysis`, so that `npm test` stays short. */
@@ -21,7 +21,7 @@ const SLOW_FILES = [
   'taxonomy/{states,mistakes}',
   'fixes/{repairs,restart,conditions,safety,verification,deletion-gate}',
   'cli/{recipes,recipes-in-a-project,beside-eslint}',
-].map((names) => `tests/${names}.test.ts`);
+].map((names) => `tests/unit/${names}.test.ts`);
 
 const testsIn = (folders: readonly string[]): string[] => folders.map((name) => `tests/${name}/**/*.test.ts`);
 
@@ -47,7 +47,7 @@ export const shared = {
   ],
 };
 
-const setupFiles = ['tests/message-coverage/record.ts'];
+const setupFiles = ['tests/harness/message-coverage/record.ts'];
 
 export default defineConfig({
   test: {
@@ -72,7 +72,7 @@ export default defineConfig({
           exclude: [
             '**/node_modules/**',
             ...SLOW_FILES,
-            ...testsIn(['programs', 'fixtures', ...Object.values(SUITES).flat()]),
+            ...testsIn(['corpus/programs', 'corpus/fixtures', ...Object.values(SUITES).flat()]),
           ],
         },
       },

@@ -19,7 +19,7 @@ const HELP = `Usage: npm run compare -- [options] [services] [repositories] [lar
 
 Runs the working tree's \`check\`, and prints its accuracy as Markdown. By default it checks:
 
-  services       the model-written services of tests/fixtures; needs no network
+  services       the model-written services of tests/corpus/fixtures; needs no network
   repositories   the public repositories of scripts/compare/repositories.json
   large          the public projects of scripts/compare/large-projects.json, with transactions
                  added to a copy; also prints time and memory, so use an idle machine

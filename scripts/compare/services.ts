@@ -1,5 +1,5 @@
-// The model-written services of tests/fixtures. Each is correct, and its slips.json lists edits that plant
-// one mistake each.
+// The model-written services of tests/corpus/fixtures. Each is correct, and its slips.json lists edits that
+// plant one mistake each.
 
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +25,7 @@ export interface Variant {
 }
 
 const servicesIn = (folder: string): string[] =>
-  readdirSync(path.join(root, 'tests/fixtures', folder), { withFileTypes: true })
+  readdirSync(path.join(root, 'tests/corpus/fixtures', folder), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name);
 
@@ -35,7 +35,7 @@ export const LARGE_SERVICES: readonly string[] = servicesIn('large-services');
 const sourcesOf = (service: string): string =>
   path.join(
     root,
-    'tests/fixtures',
+    'tests/corpus/fixtures',
     LARGE_SERVICES.includes(service) ? 'large-services' : 'services',
     service,
   );

@@ -4,7 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { startChromium } from '../../tests/cli/map/chromium.js';
+import { startChromium } from '../../tests/harness/map/chromium.js';
 import { root } from '../root.js';
 import { mapPages } from './map-pictures.js';
 

@@ -16,7 +16,7 @@ const PROJECTS = [
   'examples/monorepo',
   'examples/setups/typescript',
   'examples/setups/typescript-typed',
-  'tests/fixtures/typed',
+  'tests/corpus/fixtures/typed',
 ];
 
 /** The set-ups do not extend the root's configuration, which has these too. */

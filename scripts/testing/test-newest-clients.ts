@@ -1,5 +1,6 @@
-// Runs the tests of tests/clients, which compare each profile with its package, against the newest release of
-// each client. The tests are copied beside those releases, into .cache/newest-clients. Nothing is compiled.
+// Runs the tests of tests/unit/clients, which compare each profile with its package, against the newest
+// release of each client. The tests are copied beside those releases, into .cache/newest-clients. Nothing is
+// compiled.
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -35,10 +36,12 @@ run('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', ...newest]
 run('npm', ['ls', '--depth=0'], folder);
 
 symlinkSync(path.join(root, 'src'), path.join(folder, 'src'), 'junction');
-cpSync(path.join(root, 'tests/clients'), path.join(folder, 'tests/clients'), { recursive: true });
+for (const tests of ['tests/unit/clients', 'tests/harness']) {
+  cpSync(path.join(root, tests), path.join(folder, tests), { recursive: true });
+}
 const vitest = [
   'node_modules/vitest/vitest.mjs',
   'run',
-  '--config=tests/configs/newest-clients.vitest.config.ts',
+  '--config=tests/harness/configs/newest-clients.vitest.config.ts',
 ];
 run(process.execPath, [...vitest, ...process.argv.slice(2)], root);

@@ -1,5 +1,5 @@
 // Installs the packed package into an empty project, and runs `check` and ESLint on an example. Unlike the
-// tests of tests/packed, it needs no POSIX shell, so the workflow runs it on Windows and macOS.
+// tests of tests/system/packed, it needs no POSIX shell, so the workflow runs it on Windows and macOS.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -472,7 +472,7 @@ export const kafkajs: ClientProfile = {
     randomByDefault: false,
     inheritsFromKafka: false,
   },
-  // src/consumer/index.js, run; tests/broker/crash-listener.broker.ts
+  // src/consumer/index.js, run; tests/system/broker/crash-listener.broker.ts
   consumer: { autoCommit: { method: 'run', optionKeys: [['autoCommit']], keys: [] }, emitsCrashLate: true },
   variantsOf: (operation) => variantsOfOperation(operation),
   // Answers to Heartbeat and OffsetCommit: src/consumer/runner.js.

@@ -16,17 +16,17 @@ export interface Label {
 }
 
 export interface LabelledProgram {
-  /** The path below tests/programs, with forward slashes. */
+  /** The path below tests/corpus/programs, with forward slashes. */
   readonly name: string;
   readonly text: string;
   readonly labels: readonly Label[];
 }
 
-export const PROGRAMS_ROOT = path.join(import.meta.dirname, '../programs');
+export const PROGRAMS_ROOT = path.join(import.meta.dirname, '../corpus/programs');
 
 const read = (name: string): string => readFileSync(path.join(PROGRAMS_ROOT, name), 'utf8');
 
-/** The programs that the expected.json files in tests/programs list. The labels are model-labelled. */
+/** The programs that the expected.json files in tests/corpus/programs list. The labels are model-labelled. */
 export const labelledPrograms: readonly LabelledProgram[] = readdirSync(PROGRAMS_ROOT, {
   recursive: true,
   encoding: 'utf8',

@@ -11,7 +11,7 @@ export const filesIn = (folder: string): Record<string, string> =>
       .map((file) => [file, readFileSync(path.join(folder, file), 'utf8')]),
   );
 
-export const PROJECTS_ROOT = path.join(import.meta.dirname, '../fixtures/projects');
+export const PROJECTS_ROOT = path.join(import.meta.dirname, '../corpus/fixtures/projects');
 
 /** The model-labelled programs that have several files. */
 export const labelledProjects = globSync('**/expected.json', { cwd: PROJECTS_ROOT })

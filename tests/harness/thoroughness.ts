@@ -15,11 +15,11 @@ export const sampleOf = <T>(items: readonly T[], oneIn: number, turn = 0): T[] =
   items.filter((_, index) => IS_EXHAUSTIVE || (index + turn) % oneIn === 0);
 
 /**
- * Copies one in so many programs of a folder of `tests/programs`, or all of them with `PROVE=all`. Returns
- * their number.
+ * Copies one in so many programs of a folder of `tests/corpus/programs`, or all of them with `PROVE=all`.
+ * Returns their number.
  */
 export async function copyPrograms(folder: string, oneIn: number, target: string): Promise<number> {
-  const source = path.join(import.meta.dirname, '../programs', folder);
+  const source = path.join(import.meta.dirname, '../corpus/programs', folder);
   const programs = (await readdir(source, { recursive: true })).filter((name) => /\.[cm]?[jt]s$/.test(name));
   const names = sampleOf(programs.sort(), oneIn);
   for (const name of names) await cp(path.join(source, name), path.join(target, name), { recursive: true });

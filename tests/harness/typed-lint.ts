@@ -6,7 +6,7 @@ import type { PresetName } from '../../src/presets.js';
 import plugin from '../../src/index.js';
 
 /** The programs that are linted with type information. */
-export const typedFixtures = resolve(import.meta.dirname, '../fixtures', 'typed');
+export const typedFixtures = resolve(import.meta.dirname, '../corpus/fixtures', 'typed');
 
 /**
  * A report of this plugin: the file from the root of the fixtures, the rule without its namespace, and the
@@ -51,8 +51,8 @@ export function lintPrograms(
   files: readonly string[],
   types: boolean,
 ): Promise<TypedReport[]> {
-  const cwd = resolve(import.meta.dirname, '../programs', folder);
-  const project = resolve(import.meta.dirname, '../fixtures', 'programs.tsconfig.json');
+  const cwd = resolve(import.meta.dirname, '../corpus/programs', folder);
+  const project = resolve(import.meta.dirname, '../corpus/fixtures', 'programs.tsconfig.json');
   return reportsOf(cwd, files, types ? { project } : {}, [
     plugin.configs.strict,
     { settings: { 'kafka-transactions': { types } } },

@@ -1,0 +1,55 @@
+/* Scores the main rules on short files, written and labelled by models that had not seen the plugin. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { MAIN_RULES } from '../../harness/main-rules.js';
+import type { Label } from '../../harness/labelled-programs.js';
+import { lint, type Report } from '../../harness/lint.js';
+
+const read = (file: string): string =>
+  readFileSync(new URL(`../fixtures/scratch/${file}`, import.meta.url), 'utf8');
+const LABELS = JSON.parse(read('expected.json')) as Record<string, Label[]>;
+
+const covers = ({ rule, lines: [first, last] }: Label, report: Report): boolean =>
+  rule === report.rule && report.line >= first && report.line <= last;
+
+const linted: Record<string, Report[]> = {};
+const strictReportsOn = (file: string): Report[] => (linted[file] ??= lint(read(file), file, 'strict'));
+const mainReportsOn = (file: string): Report[] =>
+  strictReportsOn(file).filter(({ rule }) => MAIN_RULES.includes(rule));
+
+it.each(Object.entries(LABELS))('reports the labelled mistakes of %s, except as known', (file, labels) => {
+  const reports = mainReportsOn(file);
+
+  expect({
+    missed: labels.filter((label) => !reports.some((report) => covers(label, report))),
+    unlabelled: reports.filter((report) => !labels.some((label) => covers(label, report))),
+  }).toEqual({ missed: labels.filter(({ knownMiss }) => knownMiss !== undefined), unlabelled: [] });
+});
+
+it('gives the figures of the README and of the measurements', () => {
+  const mistakes = Object.entries(LABELS).flatMap(([file, labels]) =>
+    labels
+      .filter(({ knownFalse }) => knownFalse === undefined)
+      .map(({ knownMiss }) => ({ file, isFound: knownMiss === undefined })),
+  );
+  const scoreOf = (prefix: string): string => {
+    const set = mistakes.filter(({ file }) => file.startsWith(prefix));
+    return `${set.filter(({ isFound }) => isFound).length} of ${set.length}`;
+  };
+  const isReported = (file: string): boolean => strictReportsOn(file).length > 0;
+  const missed = mistakes.filter(({ isFound }) => !isFound);
+  const missedBesideError = missed.filter(({ file }) => isReported(file)).length;
+  const others = Object.keys(LABELS).filter((name) => !mistakes.some(({ file }) => file === name));
+  const byMainRules = others.filter((file) => mainReportsOn(file).length > 0).length;
+  const pageText = (page: string): string =>
+    readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8').replaceAll(/ +/g, ' ');
+  const measurements = pageText('docs/development/measurements.md');
+
+  for (const text of [pageText('README.md'), measurements]) {
+    expect(text).toContain(scoreOf(''));
+    expect(text).toContain(`${missed.length} misses, ${missedBesideError} are in a file`);
+    expect(text).toContain(`${byMainRules} of the ${others.length} files`);
+  }
+  expect(measurements).toContain(scoreOf('t'));
+  expect(measurements).toContain(`an error in ${others.filter(isReported).length - byMainRules} more`);
+});

@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { TestProject } from '../../harness/linted-project.js';
+import { labelledProjects } from '../../harness/labelled-projects.js';
+
+it.each(labelledProjects)('$name gets the labelled reports', ({ files, labels }) => {
+  const project = new TestProject(files);
+  for (const [file, expected] of Object.entries(labels)) {
+    const reports = project.messages(file).map(({ ruleId, line }) => {
+      const rule = ruleId?.replace('kafka-transactions/', '');
+      return (
+        expected.find((label) => label.rule === rule && label.lines[0] <= line && line <= label.lines[1]) ?? {
+          rule,
+          line,
+        }
+      );
+    });
+
+    expect(new Set(reports), file).toEqual(
+      new Set(expected.filter((label) => !label.knownMiss && (!label.optional || reports.includes(label)))),
+    );
+  }
+});

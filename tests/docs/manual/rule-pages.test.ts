@@ -1,0 +1,62 @@
+import { describe, expect, it } from 'vitest';
+import { ADVISORY_RULES } from '../../../src/cli/check/result.js';
+import { RECIPE_PAGES } from '../../../src/cli/recipes.js';
+import { optionsOfPreset } from '../../../src/presets.js';
+import { rules } from '../../../src/rules/index.js';
+import { MAIN_RULES } from '../../harness/main-rules.js';
+import { lint } from '../../harness/lint.js';
+import { blocksUnder, brokerExamplesOf, documentOf } from '../../harness/manual/rule-documents.js';
+import { exampleFile } from '../../harness/runner/runners.js';
+
+// Code that reaches a limit is too long for a page.
+const withExamples = Object.keys(rules).filter((name) => name !== 'require-complete-analysis');
+
+describe.each(withExamples)('the page of %s', (name) => {
+  const text = documentOf(name);
+  const preset = ADVISORY_RULES.some((rule) => rule === name) ? 'all' : 'strict';
+  const examplesUnder = (heading: string) =>
+    [text, brokerExamplesOf(name)].flatMap((page) => blocksUnder(page, heading));
+
+  it('has an incorrect and a correct example, the reason, the fix and the exceptions', () => {
+    const headings = [...text.matchAll(/^## (.*)/gm)].map(([, heading]) => heading);
+    // The page of a main rule keeps its less common cases apart from the first examples.
+    const moreCases = MAIN_RULES.includes(name) ? ['More cases'] : [];
+    const options = name in optionsOfPreset('strict') ? ['Options'] : [];
+
+    expect(headings).toEqual([
+      'Incorrect',
+      'Correct',
+      'Why',
+      'Fix',
+      ...moreCases,
+      ...options,
+      'When not to use it',
+    ]);
+    expect(blocksUnder(text, 'Incorrect').length).toBeGreaterThan(0);
+    expect(blocksUnder(text, 'Correct').length).toBeGreaterThan(0);
+  });
+
+  it.each(examplesUnder('Incorrect'))(
+    'has an incorrect example on line $line that the rule reports',
+    ({ language, code }) => {
+      expect(lint(code, exampleFile({ code, language }), preset).map(({ rule }) => rule)).toContain(name);
+    },
+  );
+
+  it.each(examplesUnder('Correct'))(
+    'has a correct example on line $line that no rule reports',
+    ({ language, code }) => {
+      expect(lint(code, exampleFile({ code, language }), preset)).toEqual([]);
+    },
+  );
+});
+
+it.each(Object.keys(rules))(
+  'the page of %s links to the remedies and recipes before its first section',
+  (name) => {
+    const [top = ''] = documentOf(name).split(/^## /m);
+
+    expect(top).toContain('](../recovery.md)');
+    for (const page of Object.values(RECIPE_PAGES)) expect(top).toContain(`](../recipes/${page})`);
+  },
+);

@@ -1,0 +1,59 @@
+/* A consumer with the Java client's API, on the broker of a `FakeJavaClient`. An abort does not move it. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Input, Position } from '../../harness/java-recipes.js';
+import { GROUP, type Call, type FakeJavaClient } from './fake-java-client.js';
+
+const MAX_POLL_RECORDS = 3;
+
+export class FakeJavaConsumer {
+  isClosed = false;
+  private readonly positions: Map<number, bigint>;
+
+  /**
+   * @param onEnd - Called by each poll that finds no input.
+   * @param offsetOf - Converts an offset to the type in which the wrapper gives it.
+   */
+  constructor(
+    private readonly client: FakeJavaClient,
+    private readonly inputs: readonly Input[],
+    private readonly onEnd: () => void,
+    private readonly offsetOf: (offset: bigint) => unknown = BigInt,
+  ) {
+    this.positions = new Map(client.offsets);
+  }
+
+  async poll(): Promise<object[]> {
+    if (this.client.producers.at(-1)?.state !== 'ready') {
+      this.client.forbiddenCalls.push('poll while a transaction may be open');
+    }
+    const batch = this.inputs
+      .filter(({ partition, offset }) => offset >= (this.positions.get(partition) ?? 0n))
+      .slice(0, MAX_POLL_RECORDS);
+    // A poll that fails loses its records.
+    for (const { partition, offset } of batch) this.positions.set(partition, offset + 1n);
+    await this.execute('poll');
+    if (batch.length === 0) this.onEnd();
+    return batch.map((input) => ({ ...input, offset: this.offsetOf(input.offset) }));
+  }
+
+  async groupMetadata(): Promise<object> {
+    await this.execute('groupMetadata');
+    return GROUP;
+  }
+
+  async seek({ partition }: Omit<Position, 'offset'>, offset: bigint): Promise<void> {
+    await this.execute('seek');
+    this.positions.set(partition, offset);
+  }
+
+  close(): Promise<void> {
+    this.isClosed = true;
+    return this.execute('closeConsumer');
+  }
+
+  private async execute(call: Call): Promise<void> {
+    const fault = this.client.record(call);
+    await nextTurn();
+    if (fault) throw fault.error;
+  }
+}

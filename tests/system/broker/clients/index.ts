@@ -1,0 +1,55 @@
+import { createRequire } from 'node:module';
+import path from 'node:path';
+import type { KafkaJS } from '@confluentinc/kafka-javascript';
+import * as platformatic1 from '@platformatic/kafka';
+import type * as Rdkafka from 'node-rdkafka';
+import type { TestClient } from './client.js';
+import { confluentClient } from './confluent.js';
+import { kafkajsClient } from './kafkajs.js';
+import { platformaticClient } from './platformatic.js';
+import { rdkafkaClient } from './rdkafka.js';
+
+/** The folder of scripts/testing/install-broker-clients.ts. */
+const EXTRA_FOLDER = path.join(
+  import.meta.dirname,
+  '../../../../.cache',
+  process.env['KAFKA_TEST_NEWEST'] ? 'broker-clients-newest' : 'broker-clients',
+);
+
+export const requireExtra = (): NodeJS.Require => createRequire(path.join(EXTRA_FOLDER, 'package.json'));
+
+/** The clients that scripts/testing/install-broker-clients.ts provides. */
+function extraClients(): TestClient[] {
+  const require = requireExtra();
+  const confluent = require('@confluentinc/kafka-javascript') as {
+    KafkaJS: typeof KafkaJS;
+    RdKafka: typeof Rdkafka;
+  };
+  return [
+    confluentClient('Confluent, KafkaJS API', confluent.KafkaJS),
+    rdkafkaClient('Confluent, RdKafka API', confluent.RdKafka),
+    rdkafkaClient('node-rdkafka', require('node-rdkafka') as typeof Rdkafka),
+    platformaticClient('Platformatic 2', require('@platformatic/kafka') as typeof platformatic1),
+  ];
+}
+
+export const IS_EXTRA = process.env['KAFKA_TEST_CLIENTS'] === 'extra';
+
+/** The `node_modules` that holds the clients of this run. */
+export const CLIENT_PACKAGES = path.join(
+  IS_EXTRA ? EXTRA_FOLDER : path.join(import.meta.dirname, '../../..'),
+  'node_modules',
+);
+
+/** The clients that `npm ci` provides. */
+export const STANDARD_CLIENTS: readonly TestClient[] = [
+  kafkajsClient,
+  platformaticClient('Platformatic 1', platformatic1),
+];
+
+/** The clients of this run. */
+export const CLIENTS: readonly TestClient[] = IS_EXTRA ? extraClients() : STANDARD_CLIENTS;
+
+/** The clients of this run that have one of these profiles. */
+export const clientsOf = (...profiles: readonly TestClient['profile'][]): TestClient[] =>
+  CLIENTS.filter(({ profile }) => profiles.includes(profile));

@@ -1,0 +1,66 @@
+// What Confluent's KafkaJS API has changed in 1.11. `npm run test:broker -- --extra-clients` has the release
+// before, `--newest-clients` one after.
+
+import type { KafkaJS } from '@confluentinc/kafka-javascript';
+import { describe, expect, it } from 'vitest';
+import { profileOf } from '../../../src/clients/index.js';
+import { classesOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.js';
+import { clientsOf, requireExtra } from './clients/index.js';
+import { succeeds } from './harness/recovery.js';
+import { Scenario } from './harness/scenario.js';
+import { signal } from '../../harness/wait.js';
+
+describe.concurrent('on a real broker', { retry: 2 }, () => {
+  for (const client of clientsOf('confluent')) {
+    const { KafkaJS: api } = requireExtra()(client.specifier) as { KafkaJS: object };
+    const hasSerializers = 'SerializationError' in api;
+
+    it('Confluent rejects connect() for a denied transactional id as the profile says', () =>
+      Scenario.run({}, async (scenario) => {
+        await scenario.cluster.deny('transactionalId', scenario.name('orders-0'));
+        const error = await rejectionOf(client.connect(await scenario.startApplication()));
+
+        expect(classesOf(error as object)[0]).toBe(
+          hasSerializers ? 'KafkaJSProtocolError' : 'LibrdKafkaError',
+        );
+        expect(rowsOf(error, profileOf('confluent').variantsOf('init', 'promise'))).toEqual([
+          'TransactionalIdAuthorizationException',
+        ]);
+      }));
+
+    /** Starts a send and the commit together. */
+    function commitBesideSend(settingsFor: (committed: Promise<void>) => object) {
+      return Scenario.run({}, async (scenario) => {
+        const application = await scenario.startApplication();
+        const { Kafka } = (client.moduleFor(application) as { KafkaJS: typeof KafkaJS }).KafkaJS;
+        const committed = signal();
+        const producer = new Kafka({ kafkaJS: { brokers: [application.address] } }).producer({
+          ...settingsFor(committed.done),
+          kafkaJS: { transactionalId: scenario.name('orders-0') },
+        });
+        await producer.connect();
+        await producer.transaction();
+        const sent = succeeds(producer.send({ topic: scenario.outputTopic, messages: [{ value: 'a' }] }));
+        await producer.commit();
+        committed.fire();
+        return { isSent: await sent, delivered: await scenario.delivered() };
+      });
+    }
+
+    it('Confluent commits the record of a pending send', async () => {
+      expect(await commitBesideSend(() => ({}))).toEqual({ isSent: true, delivered: ['a'] });
+    });
+
+    it.runIf(hasSerializers)(
+      'Confluent commits without a record that is still being serialized',
+      async () => {
+        const outcome = await commitBesideSend((committed) => {
+          const serialize = (_topic: string, value: string) => committed.then(() => Buffer.from(value));
+          return { 'js.value.serializer.builder': { build: (config: object) => [{ serialize }, config] } };
+        });
+
+        expect(outcome).toEqual({ isSent: false, delivered: [] });
+      },
+    );
+  }
+});

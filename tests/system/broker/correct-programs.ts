@@ -1,0 +1,61 @@
+// The recipes and the runner's example programs, each paired with each client that can run it.
+
+import { moduleFormsOf } from '../../../scripts/build/module-forms.js';
+import { recipeSource } from '../../../scripts/build/recipe-source.js';
+import { CLIENT_RECIPE_NAMES, type RecipeName } from '../../../src/cli/recipes.js';
+import { blocksUnder } from '../../harness/manual/rule-documents.js';
+import type { RunnerClient } from '../../harness/runner/runners.js';
+import type { TestClient } from './clients/client.js';
+import { CLIENTS } from './clients/index.js';
+import type { Fault } from './harness/faults.js';
+import { isPipeline, readDocument, usesClient, type Program } from './harness/program.js';
+import { expectPipelineSurvives, expectPublisherSurvives } from './harness/workloads.js';
+
+export interface CorrectProgram {
+  readonly name: string;
+  readonly client: TestClient;
+  readonly program: Program;
+  readonly carriesOffsets: boolean;
+  readonly expectSurvives: (fault: Fault) => Promise<void>;
+}
+
+export const recipeFor = ({ profile }: TestClient, name: RecipeName): Program => ({
+  language: 'ts',
+  code: recipeSource(profile as RunnerClient, name),
+});
+
+/** A recipe as JavaScript that imports the client's real package. */
+export async function printedRecipe(
+  client: TestClient,
+  name: RecipeName,
+  form: 'js' | 'cjs',
+): Promise<string> {
+  const specifier = client.name.startsWith('Confluent') ? '@confluentinc/kafka-javascript' : client.specifier;
+  return (await moduleFormsOf(recipeFor(client, name).code))[form].replace(client.specifier, specifier);
+}
+
+export const runnerProgramsFor = (client: TestClient, heading: string): Program[] =>
+  blocksUnder(readDocument('docs/runner.md'), heading).filter((block) => usesClient(block, client));
+
+function programsFor(client: TestClient): (readonly [string, Program])[] {
+  return [
+    ...CLIENT_RECIPE_NAMES.map((name) => [`recipe ${name}`, recipeFor(client, name)] as const),
+    ...['Publishing', 'NestJS', 'Consume, transform, produce'].flatMap((heading) =>
+      runnerProgramsFor(client, heading).map((program) => [`runner, ${heading}`, program] as const),
+    ),
+  ];
+}
+
+export const CORRECT_PROGRAMS: readonly CorrectProgram[] = CLIENTS.flatMap((client) =>
+  programsFor(client).map(([name, program]) => {
+    const carriesOffsets = isPipeline(program);
+    const expectSurvives = carriesOffsets ? expectPipelineSurvives : expectPublisherSurvives;
+    return {
+      name: `${client.name}: ${name}`,
+      client,
+      program,
+      carriesOffsets,
+      expectSurvives: (fault) => expectSurvives(client, program, fault),
+    };
+  }),
+);

@@ -1,0 +1,70 @@
+// The printed recipes as processes of their own, with the clients' default settings: their imports must load,
+// and they must end by themselves.
+
+import { describe, expect, it } from 'vitest';
+import type { RecipeName } from '../../../src/cli/recipes.js';
+import { CLIENTS } from './clients/index.js';
+import { printedRecipe } from './correct-programs.js';
+import { startProcess } from './harness/process.js';
+import { Scenario } from './harness/scenario.js';
+import { waitUntil } from '../../harness/wait.js';
+
+// A stall of the machine can fail a good call.
+describe.concurrent.each(CLIENTS)('a process with $name', { retry: 2 }, (client) => {
+  /** Runs a recipe followed by `main`, and returns the exit code with what the process has logged. */
+  async function ending(
+    scenario: Scenario,
+    [name, form, main]: readonly [RecipeName, 'js' | 'cjs', string],
+    meanwhile?: () => Promise<void>,
+  ): Promise<{ code: number | null; log: string }> {
+    const code = await printedRecipe(client, name, form);
+    const file = form === 'js' ? 'main.mjs' : 'main.cjs';
+    const child = startProcess(await scenario.startApplication(), file, { [file]: `${code}\n${main}` });
+    await Promise.race([meanwhile?.(), child.closed]);
+    return { code: await child.exitCode(), log: child.log() };
+  }
+
+  it.for([
+    ['publisher', 'js'],
+    ['retry', 'cjs'],
+  ] as const)('publishes with the %s recipe as %s, and ends after close()', ([name, form]) =>
+    Scenario.run({}, async (scenario) => {
+      const main = `publish([{ value: 'a' }, { value: 'b' }]).then(close);`;
+      const { code, log } = await ending(scenario, [name, form, main]);
+
+      expect(code, log).toBe(0);
+      expect(await scenario.delivered()).toEqual(['a', 'b']);
+    }),
+  );
+
+  it('finishes and marks its batch when the outbox recipe gets SIGTERM', () =>
+    Scenario.run({}, async (scenario) => {
+      const main = `relay({
+        async pending() {
+          process.kill(process.pid, 'SIGTERM');
+          return ['a', 'b'].map((value, id) => ({ id, topic: 'orders', value }));
+        },
+        markSent: async (rows) => console.error('marked', rows.length),
+      });`;
+      const { code, log } = await ending(scenario, ['outbox', 'cjs', main]);
+
+      expect(code, log).toBe(0);
+      expect(log).toContain('marked 2');
+      expect(await scenario.delivered()).toEqual(['a', 'b']);
+    }));
+
+  it('consumes with the consumer recipe, and exits with 1 when it is fenced', () =>
+    Scenario.run({ output: 'payments' }, async (scenario) => {
+      const { cluster } = scenario;
+      const [input, group] = [scenario.name('orders'), scenario.name('payments')];
+      await cluster.write(input, ['a']);
+      const { code, log } = await ending(scenario, ['consumer', 'js', 'run();'], async () => {
+        await waitUntil('a is committed', async () => (await cluster.committedOffset(group, input)) === 1);
+        await cluster.fence(scenario.name('payments-0'));
+        await cluster.write(input, ['b']);
+      });
+
+      expect(code, log).toBe(1);
+      expect(await scenario.delivered(), log).toEqual(['a']);
+    }));
+});

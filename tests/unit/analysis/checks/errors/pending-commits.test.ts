@@ -1,0 +1,69 @@
+/* A commit that has timed out stays pending until it is called again or the producer is replaced. */
+import { expect, it } from 'vitest';
+import { lint } from '../../../../harness/lint.js';
+
+const CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+import cron from 'node-cron';
+const producer = new KafkaJS.Kafka({}).producer({ kafkaJS: { transactionalId: 'orders-0' } });
+await producer.connect();
+const fail = () => process.exit(1);`;
+
+const publisher = (onTimeout: string, caller: string) => `${CONFLUENT}
+async function publish(messages) {
+  await producer.transaction();
+  await producer.send({ topic: 'orders', messages }).catch(fail);
+  try { await producer.commit(); }
+  catch (error) { if (error.code !== KafkaJS.ErrorCodes.ERR__TIMED_OUT) fail(); ${onTimeout} }
+}
+${caller}`;
+
+const LOOP = 'export async function load(pages) { for (const page of pages) await publish(page); }';
+const JOB = "cron.schedule('* * * * *', async () => publish(await load()));";
+const HELP =
+  'After a failed commit, do not resend the records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.';
+
+it('reports the next begin of the same call', () => {
+  expect(lint(publisher("console.warn('slow');", LOOP), 'a.js')).toMatchObject([
+    {
+      rule: 'valid-operation-order',
+      line: 7,
+      message: `\`transaction()\` is refused after the commit on line 9 has timed out, because that commit is still pending. ${HELP}`,
+    },
+  ]);
+});
+
+it('reports the begin of the next call', () => {
+  expect(lint(publisher('throw error;', JOB), 'a.js')).toMatchObject([
+    {
+      rule: 'no-defunct-producer-reuse',
+      line: 7,
+      message: `If \`commit()\` (line 9) times out, that commit stays pending, and no later transaction can begin. ${HELP.replace('do not resend the records', 'leave the records to the next run (readers must skip duplicates)')} Skip timer ticks during a run.`,
+    },
+  ]);
+});
+
+it.each([LOOP, JOB])('accepts a commit that is resumed in %s', (caller) => {
+  expect(lint(publisher('await producer.commit().catch(fail);', caller), 'a.js')).toEqual([]);
+});
+
+it('accepts a timeout that goes to an unknown caller', () => {
+  expect(lint(publisher('throw error;', 'export { publish };'), 'a.js')).toEqual([]);
+});
+
+it.each([
+  ['begin', 'const next = await producer.beginTransaction(); await next.commit().catch(fail);', 1],
+  ['send', 'await tx.send({ messages: others }).catch(fail);', 0],
+])('with Platformatic, reports a following %s only if the client refuses it', (_, next, count) => {
+  const code = `import { Producer } from '@platformatic/kafka';
+    const producer = new Producer({ transactionalId: 'orders-0', idempotent: true });
+    const fail = () => process.exit(1);
+    export async function publish(messages, others) {
+      const tx = await producer.beginTransaction();
+      await tx.send({ messages }).catch(fail);
+      try { await tx.commit(); return; } catch (error) { if (!error.findBy('code', 'PLT_KFK_NETWORK')) fail(); }
+      ${next}
+      fail();
+    }`;
+
+  expect(lint(code, 'a.js').filter(({ message }) => message.includes('still pending'))).toHaveLength(count);
+});

@@ -1,0 +1,51 @@
+import { expect, it } from 'vitest';
+import { TestProject } from '../../../../harness/linted-project.js';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+
+const BEGIN = 'await producer.transaction();';
+const SEND = "await producer.send({ topic: 'copies', messages: [{ value: message.value }] });";
+const OFFSETS = 'await producer.sendOffsets({ consumer, topics });';
+const COMMIT = 'await producer.commit();';
+
+const copier = (
+  body: string,
+  setUp = '',
+): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
+const kafka = new KafkaJS.Kafka({ kafkaJS: { brokers: ['b'] } });
+const producer = kafka.producer({ 'transactional.id': 'copier' });
+const consumer = kafka.consumer({ 'group.id': 'copier', 'enable.auto.commit': false });
+${setUp}
+async function copy({ topic, partition, message }) {
+  const topics = [{ topic, partitions: [{ partition, offset: String(BigInt(message.offset) + 1n) }] }];
+  ${body}
+}
+await producer.connect();
+await consumer.run({ eachMessage: (payload) => copy(payload).catch(() => process.exit(1)) });`;
+
+const WITHOUT_BEGIN = `${SEND} ${HERE}\n${OFFSETS}\n${COMMIT}`;
+
+itTellsApart('valid-operation-order', [
+  twins('a handler that commits, and never begins', copier, WITHOUT_BEGIN, BEGIN + WITHOUT_BEGIN),
+  twins(
+    'the offset of a skipped record without a transaction',
+    (skip) =>
+      copier(`if (!message.value) { ${skip} return; } ${HERE}\n${BEGIN} ${SEND} ${OFFSETS} ${COMMIT}`),
+    OFFSETS,
+    BEGIN + OFFSETS + COMMIT,
+  ),
+]);
+
+it.each(['keep(producer);', 'context.producer = producer;'])(
+  'accepts that handler after `%s`',
+  (handOver) => {
+    const project = new TestProject({
+      'context.js': `let kept;
+export const context = {};
+export function keep(producer) { kept = producer; }
+export const begin = () => (kept ?? context.producer).transaction();`,
+      'copier.js': copier(WITHOUT_BEGIN, `import { context, keep } from './context.js'; ${handOver}`),
+    });
+
+    expect(project.lint('copier.js')).toEqual([]);
+  },
+);

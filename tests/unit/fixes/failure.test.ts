@@ -1,0 +1,59 @@
+import { execFileSync } from 'node:child_process';
+import path from 'node:path';
+import { Linter, type Rule } from 'eslint';
+import { expect, it } from 'vitest';
+import type { CheckResult } from '../../../src/cli/check/result.js';
+import { createRule } from '../../../src/rules/create-rule.js';
+import { FIXABLE, FIXABLE_RULE, FIXED, read } from '../../harness/checked.js';
+import { project } from '../../harness/temporary-project.js';
+
+it('keeps a report whose change cannot be built, says why, and fixes the others', () => {
+  const broken = `${FIXABLE}// breaks\n`;
+  // Only the code that builds changes asks whether a file has Windows line endings.
+  const fault = `const { includes } = String.prototype;
+    String.prototype.includes = function (...args) {
+      if (args[0] === '\\r\\n' && this.endsWith('// breaks\\n')) throw new TypeError('injected');
+      return includes.apply(this, args);
+    };
+    process.on('exit', () => (process.exitCode = 0));`;
+  const cwd = project({ 'a.js': broken, 'b.js': FIXABLE, 'fault.cjs': fault });
+  const cli = path.join(import.meta.dirname, '../../../dist/kafka-transactions.js');
+
+  const out = execFileSync(process.execPath, ['-r', './fault.cjs', cli, 'check', '--fix', '-f', 'json'], {
+    cwd,
+    encoding: 'utf8',
+  });
+
+  expect(JSON.parse(out) as CheckResult).toMatchObject({
+    errors: [],
+    reports: [
+      {
+        file: 'a.js',
+        rule: FIXABLE_RULE,
+        noFixReason: 'The plugin failed to build a fix (TypeError: injected). Please report this.',
+      },
+    ],
+  });
+  expect([read(cwd, 'a.js'), read(cwd, 'b.js')]).toEqual([broken, FIXED]);
+});
+
+it("throws that exception in the project's tests", () => {
+  const rule = createRule({
+    name: 'failing',
+    meta: { docs: { description: '', preset: 'recommended' } },
+    messages: { found: { problem: 'Found.', help: 'Fix it.' } },
+    kinds: ['abort-loop'],
+    message: () => ({ messageId: 'found' }),
+    candidates() {
+      throw new TypeError('injected');
+    },
+  }) as unknown as Rule.RuleModule;
+
+  expect(() =>
+    new Linter().verify(
+      FIXABLE,
+      { plugins: { test: { rules: { rule } } }, rules: { 'test/rule': 'error' } },
+      'a.js',
+    ),
+  ).toThrow('injected');
+});

@@ -1,0 +1,458 @@
+import { RuleTester } from '../../harness/rule-tester.js';
+import { requireTransactionEnd } from '../../../src/rules/require-transaction-end.js';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+
+const ruleTester = new RuleTester();
+
+ruleTester.run('require-transaction-end', requireTransactionEnd, {
+  assertionOptions: { requireData: true, requireLocation: true },
+  valid: [
+    {
+      name: 'aborts what cannot be committed',
+      code: kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+  } catch (error) {
+    await transaction.abort();
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+    },
+    {
+      name: 'closes the producer in finally',
+      code: kafkajs(`
+export async function publish(messages) {
+  const own = new Kafka({}).producer({ transactionalId: 'orders-2' });
+  try {
+    const transaction = await own.transaction();
+    await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
+  } finally {
+    await own.disconnect();
+  }
+}
+`),
+    },
+    {
+      name: 'returns the transaction to the caller',
+      code: platformatic(`
+export async function open() {
+  const transaction = await producer.beginTransaction();
+  return transaction;
+}
+`),
+    },
+    {
+      name: 'leaves the transaction of a parameter to the caller',
+      code: nestjs(`
+export class Orders {
+  async add(transaction: Transaction, messages: { value: string }[]) {
+    await transaction.send({ topic: 'orders', messages });
+  }
+}
+`),
+    },
+    {
+      name: 'leaves the end to another function of the file',
+      code: confluent(`
+export async function start() {
+  await producer.transaction();
+}
+export async function stop() {
+  await producer.commit();
+}
+export const rollBack = () => producer.abort();
+`),
+    },
+    {
+      name: 'keeps the transaction in a field',
+      code: kafkajs(`
+export class Session {
+  async open() {
+    this.transaction = await producer.transaction();
+    await this.transaction.send({ topic: 'orders', messages: [] });
+  }
+}
+`),
+    },
+    {
+      name: 'ends the process',
+      code: rdkafka(`
+export async function publish(value) {
+  await begin();
+  try {
+    producer.produce('orders', null, value);
+    await commit();
+  } catch (error) {
+    console.error(error);
+    process.exit(1);
+  }
+}
+`),
+    },
+  ],
+  invalid: [
+    {
+      name: 'begins again after an abortable error of the commit',
+      code: `import type { KafkaJS } from '@confluentinc/kafka-javascript';
+export async function publish(producer: KafkaJS.Producer, records) {
+  for (const record of records) {
+    await producer.transaction();
+    await producer.send(record);
+    await producer.commit().catch((error) => {
+      if (error.code !== 120) throw error;
+    });
+  }
+}`,
+      errors: [
+        {
+          messageId: 'refusedCommit',
+          message:
+            'After a producer-abortable error from this commit, the transaction is still open when the next one begins on line 4. Abort it after this error, and treat all of its records as not sent.',
+          line: 6,
+          column: 11,
+          endLine: 6,
+          endColumn: 28,
+        },
+      ],
+    },
+    {
+      name: 'leaves the transaction open when a send fails',
+      code: kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages });
+  await transaction.commit();
+}
+`),
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+          line: 3,
+          column: 29,
+          endLine: 3,
+          endColumn: 51,
+          suggestions: [
+            {
+              messageId: 'wrap',
+              desc: 'Abort the transaction if anything fails before the commit. Check that the producer is not reused after a failed send: once aborted, it can lose its next record. A broken producer must still be recreated.',
+              output: kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+  } catch (error) {
+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'returns early',
+      code: kafkajs(`
+export async function publish(order) {
+  const transaction = await producer.transaction();
+  try {
+    if (order.cancelled) return;
+    await transaction.send({ topic: 'orders', messages: [order] });
+  } catch (error) {
+    await transaction.abort();
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [
+        {
+          messageId: 'returns',
+          message:
+            'This transaction is still open when the function returns on line 5. Commit it before returning, or abort it if you mean to discard its records.',
+          line: 3,
+          column: 29,
+          endLine: 3,
+          endColumn: 51,
+        },
+      ],
+    },
+    {
+      name: 'aborts after some errors only',
+      code: kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+  } catch (error) {
+    if (error.name === 'KafkaJSProtocolError') await transaction.abort();
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+          line: 3,
+          column: 29,
+          endLine: 3,
+          endColumn: 51,
+        },
+      ],
+    },
+    {
+      name: 'begins the next one in a loop',
+      code: platformatic(`
+export async function publish(batches) {
+  for (const messages of batches) {
+    const transaction = await producer.beginTransaction();
+    try {
+      await transaction.send({ messages });
+    } catch (error) {
+      console.warn(error);
+      continue;
+    }
+    await transaction.commit();
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'againAfterError',
+          message:
+            'After an error, this transaction is still open when the next one begins on line 4. Abort it after the error, because it may have only some of its records. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
+          line: 4,
+          column: 31,
+          endLine: 4,
+          endColumn: 58,
+          suggestions: [
+            {
+              messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving. Check that the producer is not reused after a failed send: once aborted, it can lose its next record. A broken producer must still be recreated.',
+              output: platformatic(`
+export async function publish(batches) {
+  for (const messages of batches) {
+    const transaction = await producer.beginTransaction();
+    try {
+      await transaction.send({ messages });
+    } catch (error) {
+      console.warn(error);
+      await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+      continue;
+    }
+    await transaction.commit();
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'throws between begin and try',
+      code: kafkajs(`
+export async function publish(order) {
+  const transaction = await producer.transaction();
+  if (!order.id) throw new TypeError('no id');
+  try {
+    await transaction.send({ topic: 'orders', messages: [order] });
+  } catch (error) {
+    await transaction.abort();
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates.',
+          line: 3,
+          column: 29,
+          endLine: 3,
+          endColumn: 51,
+          suggestions: [
+            {
+              messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving. A broken producer must still be recreated.',
+              output: kafkajs(`
+export async function publish(order) {
+  const transaction = await producer.transaction();
+  if (!order.id) {
+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+    throw new TypeError('no id');
+  }
+  try {
+    await transaction.send({ topic: 'orders', messages: [order] });
+  } catch (error) {
+    await transaction.abort();
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'throws to a catch that leaves, and returns early',
+      code: platformatic(`
+export async function publish(order) {
+  const transaction = await producer.beginTransaction();
+  if (order.isDraft) return;
+  try {
+    if (!order.id) throw new TypeError('no id');
+  } catch {
+    return;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [
+        {
+          messageId: 'returnsAfterError',
+          message:
+            'After an error, this transaction is still open when the function returns on line 8. Abort it after the error, because it may have only some of its records.',
+          line: 3,
+          column: 29,
+          endLine: 3,
+          endColumn: 56,
+          suggestions: [
+            {
+              messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              output: platformatic(`
+export async function publish(order) {
+  const transaction = await producer.beginTransaction();
+  if (order.isDraft) {
+    await transaction.abort();
+    return;
+  }
+  try {
+    if (!order.id) throw new TypeError('no id');
+  } catch {
+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+    return;
+  }
+  await transaction.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'has the handle in the try and another one in the catch',
+      // No fix removes a shadowing declaration.
+      code: nestjs(`
+export class Orders {
+  constructor(private readonly client: ClientKafka) {}
+  async publish(messages: { value: string }[]) {
+    const producer: Producer = await this.client.connect();
+    let transaction: Transaction | undefined;
+    try {
+      const transaction = await producer.transaction();
+      await transaction.send({ topic: 'orders', messages });
+      await transaction.commit();
+    } catch (error) {
+      await transaction?.abort();
+      throw error;
+    }
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
+          line: 8,
+          column: 33,
+          endLine: 8,
+          endColumn: 55,
+        },
+      ],
+    },
+    {
+      name: 'nobody in the file can end the transaction of a private producer',
+      code: rdkafka(`
+const own = new Kafka.Producer({ 'transactional.id': 'orders-2' });
+export function publish(values, done) {
+  own.beginTransaction((error) => {
+    if (error) return done(error);
+    if (values.length === 0) return done();
+    values.forEach((value) => own.produce('orders', null, value));
+    own.commitTransaction(5000, done);
+  });
+}
+`),
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates.',
+          line: 4,
+          column: 3,
+          endLine: 9,
+          endColumn: 5,
+        },
+      ],
+    },
+    {
+      name: 'a private producer of the Confluent client without abort or close',
+      code: confluent(`
+export async function publish(order) {
+  await producer.transaction();
+  if (order.cancelled) return;
+  await producer.send({ topic: 'orders', messages: [order] });
+  await producer.commit();
+}
+`),
+      errors: [
+        {
+          messageId: 'returns',
+          message:
+            'This transaction is still open when the function returns on line 4. Commit it before returning, or abort it if you mean to discard its records.',
+          line: 3,
+          column: 9,
+          endLine: 3,
+          endColumn: 31,
+          suggestions: [
+            {
+              messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              output: confluent(`
+export async function publish(order) {
+  await producer.transaction();
+  if (order.cancelled) {
+    await producer.abort();
+    return;
+  }
+  await producer.send({ topic: 'orders', messages: [order] });
+  await producer.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+  ],
+});
