@@ -17,14 +17,14 @@
 import { neverOccurs, type ClientId } from '../../../clients/index.js';
 import { isCanonicalName } from '../../../taxonomy/index.js';
 import { contains } from '../../domain/sites.js';
-import { functionsLeadingTo, hasFollowedErrorsTo } from '../../engine/limits/gaps.js';
+import { functionsLeadingTo } from '../../engine/limits/gaps.js';
 import type { Entry, Interpreter } from '../../engine/interpreter.js';
 import { readsProperty } from '../../ir/property-reads.js';
 import type { CheckContext } from '../check.js';
 import { asksForOtherApi } from './other-api-errors.js';
-import { isAboutKafka, isOwnField, NAMING, type Question } from './tested-properties.js';
+import { isAboutKafka, isOwnField, NAMING, quotedPartsOf } from './tested-properties.js';
 import { callsParameter, hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.js';
-import type { TestRecord } from './error-checks.js';
+import type { TestRecord } from './test-record.js';
 
 /** The entry points that pass a transaction to unknown code. */
 type EscapingEntries = ReadonlySet<Entry | undefined>;
@@ -94,12 +94,9 @@ function seesAllErrors(
 const getsApplicationErrors = ({ applicationErrorHandlers }: Interpreter, { origins }: TestRecord): boolean =>
   [...origins.values()].some(({ handler }) => handler && applicationErrorHandlers.has(handler));
 
-/** The parts of a test that its message quotes. */
-export const quotedPartsOf = ({ property, expected, names }: Question): Record<string, string> => ({
-  property,
-  spelling: String(expected ?? property),
-  ...(names === 'missing' && property !== 'throws' && { missing: 'true' }),
-});
+/** Whether errors that the analysis has not followed, and that are not the client's, may reach a test. */
+export const maySeeOtherErrors = (interpreter: Interpreter, record: TestRecord): boolean =>
+  mayGetOtherErrors(interpreter, record) || getsApplicationErrors(interpreter, record);
 
 /** Whether a test may be meant for an error that does not come from this client. */
 function mayAskForOtherError(
@@ -112,36 +109,28 @@ function mayAskForOtherError(
   return record.seesOtherErrors && asksForOtherApi(record, client);
 }
 
-export function reportDeadTests(
+export function reportIfDead(
   context: CheckContext,
-  records: Iterable<TestRecord>,
+  record: TestRecord,
   escapingEntries: EscapingEntries,
 ): void {
-  const { interpreter, report } = context;
-  for (const record of records) {
-    // The analysis may have missed the error that makes the test true.
-    if (!hasFollowedErrorsTo(interpreter, record.site.at)) continue;
-    const seesAll = seesAllErrors(interpreter, record, escapingEntries);
-    record.seesOtherErrors ||=
-      mayGetOtherErrors(interpreter, record) || getsApplicationErrors(interpreter, record);
+  const [origin] = record.origins.values();
+  if (!origin?.call) return; // no operation's error reaches the test
+  const { client, operation } = origin.call.table;
+  const seesAll = seesAllErrors(context.interpreter, record, escapingEntries);
+  if (mayAskForOtherError(context, record, client) || !isDead(record, seesAll)) return;
 
-    const [origin] = record.origins.values();
-    if (!origin?.call) continue; // no operation's error reaches the test
-    const { client, operation } = origin.call.table;
-    if (mayAskForOtherError(context, record, client) || !isDead(record, seesAll)) continue;
-
-    report({
-      kind: 'dead-test',
-      detail: record.ofRunner === 'error' ? 'runner' : 'unmatched',
-      site: record.site,
-      client,
-      operation,
-      call: origin.site,
-      quoted: {
-        ...quotedPartsOf(record),
-        path: record.path.join('.'),
-        ...(record.matchesSomeError && { shadowed: 'true' }),
-      },
-    });
-  }
+  context.report({
+    kind: 'dead-test',
+    detail: record.ofRunner === 'error' ? 'runner' : 'unmatched',
+    site: record.site,
+    client,
+    operation,
+    call: origin.site,
+    quoted: {
+      ...quotedPartsOf(record),
+      path: record.path.join('.'),
+      ...(record.matchesSomeError && { shadowed: 'true' }),
+    },
+  });
 }

@@ -26,6 +26,7 @@ import type { Site } from '../../domain/sites.js';
 import type { Fact, State } from '../../domain/state.js';
 import { fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.js';
 import type { VariantTable } from '../../domain/variants.js';
+import { hasFollowedErrorsTo } from '../../engine/limits/gaps.js';
 import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
 import type { Entry } from '../../engine/interpreter.js';
 import type { Block, Location } from '../../ir/instructions.js';
@@ -45,35 +46,13 @@ import {
 } from './tested-properties.js';
 import { onlyThrows } from '../failed-abort/unreached-abort.js';
 import {
-  judgeAbortableTest,
+  reportAbortableTest,
+  verdictOn,
   type AbortableTest,
   type AbortHandling,
 } from '../failed-abort/abortable-tests.js';
-import { reportDeadTests } from './dead-tests.js';
-
-/** One test in the source, with all that has reached it. */
-export interface TestRecord extends Question {
-  readonly site: Site;
-  /** The test in each chain of calls that has reached it. */
-  readonly contexts: Set<Site>;
-  readonly origins: Map<Site, ErrorOrigin>;
-  readonly entries: Set<Entry | undefined>;
-  /** Set if the test reads the error that the transaction runner throws (`error`), or its `cause`. */
-  readonly ofRunner: 'error' | 'cause' | undefined;
-  /**
-   * The fields that lead from the client's error to the object that is tested: `['cause']` for
-   * `error.cause.type`.
-   */
-  readonly path: readonly string[];
-  /** It may be true for an error that reaches it, or must not be reported as dead for another reason. */
-  canBeTrue: boolean;
-  /** Some errors of the operation would pass it, whether or not they reach it. */
-  matchesSomeError: boolean;
-  /** Errors that do not come from a client's operation may reach it. */
-  seesOtherErrors: boolean;
-  /** It tests an abort's error, and another operation's too, for abortable ones. See abortable-run.ts. */
-  mayRepeatAbort: boolean;
-}
+import { maySeeOtherErrors, reportIfDead } from './dead-tests.js';
+import type { TestRecord } from './test-record.js';
 
 /**
  * Whether an error left one of `calls` before it was caught. In `save().catch(…)`, `save()` runs outside a
@@ -256,9 +235,21 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       }
     },
     finish() {
-      // These come first, because a test in a general classifier must not count as dead.
-      for (const test of abortable.values()) judgeAbortableTest(context, test, abortHandling);
-      reportDeadTests(context, records.values(), escapingEntries);
+      for (const test of abortable.values()) {
+        const verdict = verdictOn(interpreter, test, abortHandling);
+        if (verdict.is === 'mistake') reportAbortableTest(context, test, verdict.origin);
+        if (verdict.is !== 'in-classifier') continue;
+        test.record.mayRepeatAbort ||= verdict.mayRepeatAbort;
+        // A classifier's test is not dead just because only an abort uses the classifier so far.
+        test.record.canBeTrue ||= !verdict.isShared;
+      }
+
+      for (const record of records.values()) {
+        // The analysis may have missed the error that makes the test true.
+        if (!hasFollowedErrorsTo(interpreter, record.site.at)) continue;
+        record.seesOtherErrors ||= maySeeOtherErrors(interpreter, record);
+        reportIfDead(context, record, escapingEntries);
+      }
     },
   };
 }

@@ -188,3 +188,10 @@ export function asksForAbortable({ property, expected }: Question): boolean {
 /** Whether only the words of a test say that it asks for abortable errors. */
 export const seemsToAskForAbortable = (question: Question): boolean =>
   question.guess === categoryDoc(REPEATED_ABORT.neverRaised).baseException && !asksForAbortable(question);
+
+/** The parts of a test that its message quotes. */
+export const quotedPartsOf = ({ property, expected, names }: Question): Record<string, string> => ({
+  property,
+  spelling: String(expected ?? property),
+  ...(names === 'missing' && property !== 'throws' && { missing: 'true' }),
+});

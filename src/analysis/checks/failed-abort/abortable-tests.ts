@@ -19,10 +19,9 @@ import type { Interpreter } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
 import { reportError, type CheckContext } from '../check.js';
 import { callFrom, userSite } from '../queries/report-sites.js';
-import { seemsToAskForAbortable, type Question } from '../error-tests/tested-properties.js';
+import { quotedPartsOf, seemsToAskForAbortable, type Question } from '../error-tests/tested-properties.js';
 import { hasSecondAbort, useOfCurriedHandler } from './unreached-abort.js';
-import { quotedPartsOf } from '../error-tests/dead-tests.js';
-import type { TestRecord } from '../error-tests/error-checks.js';
+import type { TestRecord } from '../error-tests/test-record.js';
 
 /** A test for abortable errors, in one calling context. */
 export interface AbortableTest {
@@ -48,6 +47,12 @@ export interface AbortHandling {
   /** For each test, the handlers in which it only leads to a rethrow if it is true. */
   readonly rethrowing: Map<Location, Set<Location | undefined>>;
 }
+
+type Verdict =
+  | { readonly is: 'mistake'; readonly origin: ErrorOrigin }
+  | { readonly is: 'for-other-errors' }
+  /** If `mayRepeatAbort`, abortable-run.ts finds out whether an abortable error would be aborted again. */
+  | { readonly is: 'in-classifier'; readonly isShared: boolean; readonly mayRepeatAbort: boolean };
 
 /** The errors of operations other than an abort that reach a test, in any calling context. */
 const otherOriginsOf = ({ record }: AbortableTest): ErrorOrigin[] =>
@@ -76,30 +81,24 @@ function isInHarmlessClassifier(
   return isShared && !hasSecondAbort(interpreter, origin, test.site);
 }
 
-export function judgeAbortableTest(
-  context: CheckContext,
-  test: AbortableTest,
-  handling: AbortHandling,
-): void {
-  const { site, question, record, origins } = test;
-  const origin = origins.get('abort');
-  // Skip the test unless, in this calling context, the errors of an abort are the only ones that reach it.
-  if (!origin?.call || origins.size > 1) return;
+export function verdictOn(interpreter: Interpreter, test: AbortableTest, handling: AbortHandling): Verdict {
+  const origin = test.origins.get('abort');
+  if (!origin?.call || test.origins.size > 1) return { is: 'for-other-errors' };
 
   const others = otherOriginsOf(test);
-  const isShared = others.length > 0;
-  // A retry helper that also serves the commit may test for an abortable error in order to rethrow it.
   const isInSharedHandler = others.some(({ handler }) => handler?.at === origin.handler?.at);
-  if (isInSharedHandler && handling.rethrowing.get(site.at)?.has(origin.handler?.at)) return;
-
-  if (isInHarmlessClassifier(context.interpreter, test, origin, handling)) {
-    // The extra run in abortable-run.ts shows whether an abortable error would reach the second abort too.
-    if (precedesAbortRetry(test, handling) || isInSharedHandler) record.mayRepeatAbort = true;
-    // Keep dead-tests.ts from reporting the test just because only an abort uses the classifier so far.
-    if (!isShared) record.canBeTrue = true;
-    return;
+  if (isInSharedHandler && handling.rethrowing.get(test.site.at)?.has(origin.handler?.at)) {
+    return { is: 'for-other-errors' };
   }
 
+  if (!isInHarmlessClassifier(interpreter, test, origin, handling)) return { is: 'mistake', origin };
+  const mayRepeatAbort = precedesAbortRetry(test, handling) || isInSharedHandler;
+  return { is: 'in-classifier', isShared: others.length > 0, mayRepeatAbort };
+}
+
+export function reportAbortableTest(context: CheckContext, test: AbortableTest, origin: ErrorOrigin): void {
+  const { site, question } = test;
+  const isShared = otherOriginsOf(test).length > 0;
   const handlerUse = useOfCurriedHandler(context.interpreter, origin);
   const withoutChoices = { ...origin, choices: [] };
   reportError(context, withoutChoices, {

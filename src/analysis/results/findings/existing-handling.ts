@@ -2,7 +2,7 @@
 import { breaksOnFailedSend } from '../../../clients/derived-facts.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import type { CheckReport } from '../../checks/check.js';
-import type { TestRecord } from '../../checks/error-tests/error-checks.js';
+import type { TestRecord } from '../../checks/error-tests/test-record.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { FateRecord } from '../runs/producer-fates.js';
 import type { Run } from '../runs/run-checks.js';

@@ -2,7 +2,7 @@
 import { isUnidentified } from '../../../clients/derived-facts.js';
 import type { ErrorVariant } from '../../../clients/index.js';
 import type { CheckContext } from '../../checks/check.js';
-import type { TestRecord } from '../../checks/error-tests/error-checks.js';
+import type { TestRecord } from '../../checks/error-tests/test-record.js';
 import { errorBranches, type ErrorBranch } from '../../checks/error-tests/never-true.js';
 import { hasUnknownSettings } from '../../checks/usage/invalid-producer.js';
 import type { Site } from '../../domain/sites.js';

@@ -9,7 +9,6 @@ import type { Coverage } from '../../../engine/limits/coverage.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import type { IrFunction } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
-import { certainOrigins } from '../../check.js';
 
 /** Whether an error is that of an abort which a broken producer would refuse. */
 const isRefusableAbort = ({ table }: ErrorRecord): boolean =>
@@ -46,7 +45,7 @@ export class FatalAborts implements Observer {
       const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
         // A path that continues counts only if it is certain. One behind an undecided test, such as
         // `if (isShuttingDown) return`, may be infeasible.
-        for (const { site } of holds ? error.origins : certainOrigins(error)) {
+        for (const { site } of error.origins.filter(({ doubt }) => holds || !doubt)) {
           // If the abort was repeated, its last failure decides for the first attempt too.
           const firstAttempt = errors[0]?.abort;
           for (const abort of firstAttempt ? [site, firstAttempt] : [site]) {
