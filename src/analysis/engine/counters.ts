@@ -2,13 +2,13 @@
  * Counters: the values of variables that `++` or `+=` has changed. The exact number is not kept, so that
  * loops converge. A counter is a term whose first argument is its minimum, if that is known.
  */
-import { oncePer } from '../../support/memoize.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, type Value } from '../domain/values.js';
 import { invalidate } from './errors/error-flow.js';
 import type { Interpreter } from './interpreter.js';
 import { bitwise, isSize, minimumOf, numberOf } from './operators.js';
+import { runState } from './run-state.js';
 
 interface FirstStep {
   readonly from: Value;
@@ -17,10 +17,10 @@ interface FirstStep {
 }
 
 /** The steps, such as `i--`, that the opposite step undoes. Their key is the counter's second argument. */
-const firstSteps = oncePer<Interpreter, [], Map<Value | undefined, FirstStep>>(() => new Map());
+const firstSteps = runState(() => new Map<Value | undefined, FirstStep>());
 
 /** Maps a shared value to the counter that a step made of it. `this.retries++ < 5` tests the old value. */
-export const incrementedValuesOf = oncePer<Interpreter, [], Map<Value, Value>>(() => new Map());
+export const incrementedValuesOf = runState(() => new Map<Value, Value>());
 
 /**
  * Records a step that can be undone, and returns its key in a list; for other steps, an empty list. `n++` on

@@ -6,12 +6,12 @@
  * Asynchronous calls run at once here, so the engine executes the two assignments in the wrong order. The
  * next call, and the handler of a later transaction, must find the field cleared.
  */
-import { oncePer } from '../../support/memoize.js';
 import { cell, withField } from '../domain/heap.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { isNullish, type Value } from '../domain/values.js';
 import type { Interpreter } from './interpreter.js';
+import { runState } from './run-state.js';
 
 interface Slot {
   readonly address: Value;
@@ -24,8 +24,8 @@ interface Slot {
   isClearedAfterFailure?: boolean;
 }
 
-const clearedSlots = oncePer<Interpreter, [], Map<string, Slot>>(() => new Map());
-const slotsByPromise = oncePer<Interpreter, [], Map<Value, Slot>>(() => new Map());
+const clearedSlots = runState(() => new Map<string, Slot>());
+const slotsByPromise = runState(() => new Map<Value, Slot>());
 
 /** Records an assignment to a shared variable or field. */
 export function noteSharedAssignment(

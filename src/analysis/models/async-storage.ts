@@ -2,7 +2,6 @@
  * `AsyncLocalStorage`. An asynchronous callback runs at once, so its store is a field that is set for the
  * time of the call.
  */
-import { oncePer } from '../../support/memoize.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
@@ -10,6 +9,7 @@ import { patch } from '../engine/objects/objects.js';
 import { callThrough, isTransparent } from '../engine/calls/transparent-calls.js';
 import { callUnknown, escape } from '../engine/calls/unknown-calls.js';
 import { computing } from './intrinsics.js';
+import { runState } from '../engine/run-state.js';
 
 const STORE = '[store]';
 
@@ -18,7 +18,7 @@ const storeOf = (interpreter: Interpreter, { state, receiver }: Invocation): Val
   state.heap.get(receiver)?.fields.get(STORE) ?? interpreter.values.field(receiver, STORE);
 
 /** The storages that have been given a store. */
-const storagesOf = oncePer<Interpreter, [], Set<Value>>(() => new Set());
+const storagesOf = runState(() => new Set<Value>());
 
 /** Calls `run`, and then gives the storages back the stores that they had before it. */
 function restoring(state: State, storages: readonly Value[], run: () => Outcome[]): Outcome[] {

@@ -3,7 +3,6 @@
  * (container/container.js, syntax/). A call that registers something is still a call of unknown code, whose
  * result stands for the registration in the calls chained to it.
  */
-import { oncePer } from '../../support/memoize.js';
 import { Status } from '../domain/errors.js';
 import { looksLikeContainer } from '../name-guesses/control-flow.js';
 import { returning } from '../domain/state.js';
@@ -12,12 +11,13 @@ import { caughtErrors, mark } from '../engine/errors/error-flow.js';
 import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
 import { callUnknown } from '../engine/calls/unknown-calls.js';
 import { decoratedClasses, register, resolve, scopeCache, type Service } from './services.js';
+import { runState } from '../engine/run-state.js';
 
 /** Returns the value of the call. If it returns undefined, the value is `result`, an unknown one. */
 type Method = (interpreter: Interpreter, call: Invocation, result: Value) => Value | undefined;
 
 /** The resolvers of awilix and the bindings of inversify. A container has one too, for its defaults. */
-const draftsOf = oncePer<Interpreter, [], Map<Value, Service>>(() => new Map());
+const draftsOf = runState(() => new Map<Value, Service>());
 
 const DEFAULTS: Service = { kind: 'class', target: undefined, lifetime: 'transient', injection: 'declared' };
 

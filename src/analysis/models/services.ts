@@ -3,7 +3,6 @@
  * first use. All containers of a run share one registry, so a token that is registered in two ways is
  * unknown.
  */
-import { oncePer } from '../../support/memoize.js';
 import { heapObject } from '../domain/heap.js';
 import { entrySiteOf, Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
@@ -26,6 +25,7 @@ import { publish } from '../engine/shared-state.js';
 import { injectedField } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { reachableFrom } from '../../support/work-list.js';
+import { runState } from '../engine/run-state.js';
 
 export interface Service {
   kind: 'class' | 'factory' | 'value' | 'alias';
@@ -48,13 +48,13 @@ export interface Service {
   isResolving?: boolean;
 }
 
-export const servicesOf = oncePer<Interpreter, [], Map<string, Service>>(() => new Map());
+export const servicesOf = runState(() => new Map<string, Service>());
 
 /** The value whose fields hold the scoped instances of a path. */
 export const scopeCache = (interpreter: Interpreter): Value => interpreter.values.library('scope');
 
 /** The classes that a call has decorated. */
-export const decoratedClasses = oncePer<Interpreter, [], Set<Value>>(() => new Set());
+export const decoratedClasses = runState(() => new Set<Value>());
 
 /** `Symbol.for('Orders')` has the key of its text, so that a file which names it can be found. */
 function registryKeyOf(token: Value): string {
@@ -166,7 +166,7 @@ const isDeclaredSingleton = ({ fn }: Closure): boolean =>
   fn.decorators.some(({ specifier, name }) => specifier === 'tsyringe' && name === 'singleton');
 
 /** The classes that are resolved without a known registration. Each is its own token. */
-const implicitServices = oncePer<Interpreter, [], Map<Value, Service>>(() => new Map());
+const implicitServices = runState(() => new Map<Value, Service>());
 
 function serviceOfClass(interpreter: Interpreter, target: Closure): Service {
   const lifetime = isDeclaredSingleton(target) ? 'singleton' : undefined;

@@ -1,7 +1,6 @@
 /* This package's own `./taxonomy` export. Its look-ups are answered by calling the real functions. */
 import { knownNames, rowsCalled } from '../../clients/called.js';
 import { profiles, rowsSpelled, spellingsOf } from '../../clients/index.js';
-import { oncePer } from '../../support/memoize.js';
 import * as taxonomy from '../../taxonomy/index.js';
 import { heapObject } from '../domain/heap.js';
 import { Site } from '../domain/sites.js';
@@ -15,6 +14,7 @@ import { equals } from '../engine/operators.js';
 import { uninterpreted } from '../engine/calls/unknown-calls.js';
 import type { Primitive } from '../ir/instructions.js';
 import { computing } from './intrinsics.js';
+import { runState } from '../engine/run-state.js';
 
 const MODULE = 'eslint-plugin-kafka-transactions/taxonomy:';
 
@@ -47,7 +47,7 @@ const DATA: ReadonlyMap<string, readonly unknown[]> = new Map<string, readonly u
   [`${MODULE}operations`, taxonomy.OPERATIONS],
 ]);
 
-const addresses = oncePer<Interpreter, [], Map<string, Value>>(() => new Map());
+const addresses = runState(() => new Map<string, Value>());
 
 /** Puts plain data in the shared heap. Equal data has one address. */
 function valueOf(interpreter: Interpreter, data: unknown): Value {
@@ -86,7 +86,7 @@ function possibleKeys(): Primitive[] {
 }
 
 /** For each function and its other arguments, the keys whose answer is not that for an unknown key. */
-const tables = oncePer<Interpreter, [], Map<string, (readonly [Value, Value])[]>>(() => new Map());
+const tables = runState(() => new Map<string, (readonly [Value, Value])[]>());
 
 /** Answers a look-up whose argument `key` comes from an error, with one row for each possible key. */
 function callByError(

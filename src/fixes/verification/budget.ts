@@ -1,7 +1,7 @@
 /* Verifies options while their file has steps left for that, and caches the results. */
 import type { Analysis } from '../../analysis/result.js';
 import { CHECKS_INVARIANTS } from '../../support/invariant.js';
-import { oncePer } from '../../support/memoize.js';
+import { sideTable } from '../../support/side-table.js';
 import { failureOf, type Applicability } from '../applicability.js';
 import type { Context, Proposal } from '../candidate.js';
 import type { Option } from '../candidate-tier.js';
@@ -24,7 +24,7 @@ interface FileState {
   readonly verifications: Map<string, Verification>;
 }
 
-const stateOf = oncePer<Analysis, [], FileState>(() => ({
+const stateOf = sideTable<Analysis, FileState>(() => ({
   steps: 0,
   suggestionSteps: 0,
   verifications: new Map(),

@@ -3,13 +3,13 @@
  * follows only its success and the failures of its Kafka calls. Other problems, such as a failed abort, an
  * application error or a dropped promise, are checked in that file.
  */
-import { oncePer } from '../../../support/memoize.js';
 import { hasEnded, isActive } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Closure } from '../../domain/values.js';
 import { isModelCode } from '../../project/project.js';
 import type { Frame, Invocation, Interpreter } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
 /** Computes `Frame.codeKind` for a new call. */
 export function codeKindOf(
@@ -27,7 +27,7 @@ export function codeKindOf(
 }
 
 /** The sites of the unawaited calls that a path without an error has executed. */
-const unawaitedCalls = oncePer<Interpreter, [], Set<Site>>(() => new Set());
+const unawaitedCalls = runState(() => new Set<Site>());
 
 /**
  * Whether imported code starts this async call without awaiting it, and a path without an error has already

@@ -10,7 +10,6 @@
  * Listeners are found through the emitter's references in the IR (project/references.ts), because the engine
  * may never run the code that adds them.
  */
-import { oncePer } from '../../../support/memoize.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
@@ -30,6 +29,7 @@ import type { Interpreter, Position } from '../interpreter.js';
 import { mayEscalate } from './escalation.js';
 import { functionsAt } from './reached-code.js';
 import { isValueNamespace } from '../../../support/built-ins.js';
+import { runState } from '../run-state.js';
 
 /** No other process can see that an object of these libraries is closed, as the peer of a socket can. */
 const LOCAL_RESOURCES = /^(?:fs|fs\/promises|stream|zlib|perf_hooks|AbortController)$/;
@@ -270,9 +270,9 @@ export const isMadeByHandler = ({ errors }: State, creation: Site | undefined): 
   );
 
 /** For an event or a write after an error, the code that may observe it, if that has a place. */
-export const observersOf = oncePer<Interpreter, [], Map<Site, Location | undefined>>(() => new Map());
+export const observersOf = runState(() => new Map<Site, Location | undefined>());
 
-const answers = oncePer<Interpreter, [], Map<Site, boolean>>(() => new Map());
+const answers = runState(() => new Map<Site, boolean>());
 
 /**
  * Whether an assignment or a method call after an error has no effect that could be a recovery.

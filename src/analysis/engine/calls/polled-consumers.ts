@@ -4,13 +4,13 @@
  *   const records = await reader.poll(1000);
  */
 import { profileOf } from '../../../clients/index.js';
-import { oncePer } from '../../../support/memoize.js';
 import { newMark } from '../../domain/state.js';
 import { fieldNameOf, nameIn, ownersOf, untyped, type Value } from '../../domain/values.js';
 import { looksLikeRewind } from '../../name-guesses/recovery.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
-const consumersOf = oncePer<Interpreter, [], Set<Value>>(() => new Set());
+const consumersOf = runState(() => new Set<Value>());
 
 /** The consumer, if a call is a poll. With librdkafka, `producer.poll();` has no result and is none. */
 export function consumerPolledBy(callee: Value, { code }: Invocation): Value | undefined {
@@ -53,7 +53,7 @@ export function concernsOnlyConsumer(interpreter: Interpreter, callee: Value, ca
 }
 
 /** The consumers that some path has closed or woken after an error. */
-const stoppedConsumersOf = oncePer<Interpreter, [], Set<Value>>(() => new Set());
+const stoppedConsumersOf = runState(() => new Set<Value>());
 
 /** This path has done so, and has not created that consumer again. */
 const CONSUMER_STOPPED = newMark();

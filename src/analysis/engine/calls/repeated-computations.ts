@@ -8,9 +8,10 @@ import type { Value } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { printFunction } from '../../ir/print.js';
 import type { Interpreter } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
 /** For each symbolic result of a call, whether a path with an error has computed it too. */
-export const recomputationsOf = oncePer<Interpreter, [], Map<Value, boolean>>(() => new Map());
+export const recomputationsOf = runState(() => new Map<Value, boolean>());
 
 /** A text that is equal for two copies of a function's source. */
 export const codeOf = oncePer((fn: IrFunction, { project }: Interpreter): string => {
@@ -23,7 +24,7 @@ export const codeOf = oncePer((fn: IrFunction, { project }: Interpreter): string
   return [...fn.names, ...bodies].join();
 });
 
-const skippedCallbacks = oncePer<Interpreter, [], Map<Value, Set<IrFunction>>>(() => new Map());
+const skippedCallbacks = runState(() => new Map<Value, Set<IrFunction>>());
 
 /**
  * Whether the callback of `orders.map(toMessage)` is skipped. Outside a transaction it always is. After an

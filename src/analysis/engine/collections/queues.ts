@@ -9,7 +9,6 @@
  * Records that are taken from it after an error are new ones, so sending them is no resend. The exception is
  * a handler that has put the old records back.
  */
-import { oncePer } from '../../../support/memoize.js';
 import { addTo } from '../../../support/multimap.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { newStatus, type ErrorOrigin } from '../../domain/errors.js';
@@ -33,10 +32,11 @@ import { isModelCode } from '../../project/project.js';
 import { invalidate, errorsWhere, isInHandler, mark } from '../errors/error-flow.js';
 import type { Interpreter, Position } from '../interpreter.js';
 import { forgotten } from '../shared-state.js';
+import { runState } from '../run-state.js';
 
 /** The collections and values that some path has taken from, and their copies. */
-const sources = oncePer<Interpreter, [], Set<Value>>(() => new Set());
-const copies = oncePer<Interpreter, [], Map<Value, Set<Value>>>(() => new Map());
+const sources = runState(() => new Set<Value>());
+const copies = runState(() => new Map<Value, Set<Value>>());
 
 export const isTakenFrom = (interpreter: Interpreter, collection: Value): boolean =>
   sources(interpreter).has(collection);
@@ -83,7 +83,7 @@ export function noteRemoval(
 export const PUT_BACK = newStatus();
 
 /** Where handlers put records back, as in `buffer.unshift(...batch)`. That is no recovery. */
-export const refillsOf = oncePer<Interpreter, [], Set<Site>>(() => new Set());
+export const refillsOf = runState(() => new Set<Site>());
 
 /** Whether a handler adds records to a buffer. A constant, such as `{ kind: 'reconnect' }`, is no record. */
 export const isRefill = (
@@ -142,7 +142,7 @@ function otherEntryPoints(module: IrModule, change: Change, fn: IrFunction, { ke
 }
 
 /** The assignments that paths without a failure have made. */
-const successPathResets = oncePer<Interpreter, [], Set<Location>>(() => new Set());
+const successPathResets = runState(() => new Set<Location>());
 
 /** Whether any path so far has made an assignment without a failure. Records it if this path does. */
 function isResetOnSuccess(interpreter: Interpreter, state: State, { at }: Site): boolean {
@@ -210,7 +210,7 @@ function currentValueOf(state: State, { address, key }: Target): Value | undefin
 }
 
 /** The collections that were made unknown here. An assignment in a loop allocates the same one again. */
-const buffers = oncePer<Interpreter, [], Set<Value>>(() => new Set());
+const buffers = runState(() => new Set<Value>());
 
 /** Whether a location may be in use by several entry points, and not by one call alone. */
 function mayBeShared(

@@ -7,7 +7,6 @@
  * `producer = undefined` do. Nothing is reported in that call, since it may never happen, but it shows which
  * failures lead to a new producer.
  */
-import { oncePer } from '../../../support/memoize.js';
 import { MAX_OPTIONAL_STEPS, MAX_SECOND_CALLS } from '../../coverage-limits.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { sharedContents } from '../../domain/reachability.js';
@@ -20,6 +19,7 @@ import type { Entry, Invocation, Interpreter } from '../interpreter.js';
 import { afterMiddleware } from '../servers/middleware.js';
 import { searchOtherFiles } from '../servers/handler-search.js';
 import { clearSettledPromises } from '../self-clearing-promises.js';
+import { runState } from '../run-state.js';
 
 /** The path has stopped a timer, a server or a consumer, so that there may be no further call. */
 export const STOPPED = newMark();
@@ -28,7 +28,7 @@ export const STOPPED = newMark();
 export const STOPPED_BY_FAILURE = newMark();
 
 /** For each failed operation, a call on its paths that stops something. */
-export const stoppingCallsOf = oncePer<Interpreter, [], Map<Site, Site>>(() => new Map());
+export const stoppingCallsOf = runState(() => new Map<Site, Site>());
 
 export function markStopped(
   interpreter: Interpreter,

@@ -2,12 +2,12 @@
  * Collects the names and codes that the program itself gives to errors, as a wrapper does with
  * `this.type = 'PRODUCER_FENCED'`. A test for one of them can be true although the client never sets it.
  */
-import { oncePer } from '../../../support/memoize.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import type { Interpreter } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
-export const applicationErrorNamesOf = oncePer<Interpreter, [], Set<unknown>>(() => new Set());
+export const applicationErrorNamesOf = runState(() => new Set<unknown>());
 
 /** Records a constant that is stored or matched while an error of the client is handled. */
 export function noteApplicationErrorName(interpreter: Interpreter, { errors }: State, value: Value): void {

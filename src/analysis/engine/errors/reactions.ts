@@ -3,7 +3,6 @@
  * value. An effect that occurs only on paths with an error is a reaction: it may recover from the failure or
  * report it.
  */
-import { oncePer } from '../../../support/memoize.js';
 import { addTo } from '../../../support/multimap.js';
 import { joinReactions, MAX_REACTIONS, type ErrorOrigin, type Reaction } from '../../domain/errors.js';
 import { structuralValueOf } from '../../domain/reachability.js';
@@ -13,10 +12,11 @@ import { nameIn, type Value } from '../../domain/values.js';
 import type { Location } from '../../ir/instructions.js';
 import { caughtErrors, updateOrigins } from './error-flow.js';
 import type { Interpreter } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
 const STEPS = { call: 'unseen', store: 'stores', result: 'returns' } as const;
 
-const interned = oncePer<Interpreter, [], Map<string, Reaction>>(() => new Map());
+const interned = runState(() => new Map<string, Reaction>());
 
 /** How many levels of objects are searched for constants and errors. */
 const LITERAL_DEPTH = 2;
@@ -36,7 +36,7 @@ const describe = ({ values }: Interpreter, state: State, value: Value): string =
   literalsOf(structuralValueOf(values, state, value, LITERAL_DEPTH), LITERAL_DEPTH);
 
 /** The different values that each handler returns in place of an error, as in `catch { return false; }`. */
-export const statusesOf = oncePer<Interpreter, [], Map<Location | undefined, Set<string>>>(() => new Map());
+export const statusesOf = runState(() => new Map<Location | undefined, Set<string>>());
 
 export function noteStatusOfHandler(
   interpreter: Interpreter,

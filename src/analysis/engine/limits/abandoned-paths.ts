@@ -1,10 +1,10 @@
 /* Records the paths that the engine abandons, and why. */
-import { oncePer } from '../../../support/memoize.js';
 import type { Site } from '../../domain/sites.js';
 import type { Outcome, State } from '../../domain/state.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { namesBegin } from '../../selection/relevance.js';
 import type { Invocation, Limit, Interpreter, PathEnd } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
 /** @param fn - The function that the path would have executed. */
 export function noteLimit(
@@ -41,7 +41,7 @@ export function noteOversizedTable(interpreter: Interpreter, { errors }: State, 
  * Counts the uses of `null` or `undefined` as an object or a function inside installed packages. See
  * package-calls.ts.
  */
-export const typeErrorsOf = oncePer<Interpreter, [], { count: number; areIgnored: boolean }>(() => ({
+export const typeErrorsOf = runState<{ count: number; areIgnored: boolean }>(() => ({
   count: 0,
   areIgnored: false,
 }));

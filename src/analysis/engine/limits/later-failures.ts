@@ -3,7 +3,6 @@
  * next iteration. Among the paths that drop their errors at the same site, with the same typestate and shared
  * state, only the first explores failures that were already explored.
  */
-import { oncePer } from '../../../support/memoize.js';
 import type { ErrorRecord } from '../../domain/errors.js';
 import { sharedContents } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
@@ -11,12 +10,13 @@ import type { State } from '../../domain/state.js';
 import type { VariantTable } from '../../domain/variants.js';
 import type { Interpreter } from '../interpreter.js';
 import { Stage } from '../pruning/pruning.js';
+import { runState } from '../run-state.js';
 
 /** In how many contexts (its site, with the path's earlier errors) a costly entry point fails one call. */
 const MAX_FAILING_CONTEXTS = 3;
 
-const continuations = oncePer<Interpreter, [], Set<string>>(() => new Set());
-const failedCalls = oncePer<Interpreter, [], Set<Site>>(() => new Set());
+const continuations = runState(() => new Set<string>());
+const failedCalls = runState(() => new Set<Site>());
 
 /**
  * Called when a path moves on at `site` and stops tracking the `abandoned` errors. If an equivalent path has

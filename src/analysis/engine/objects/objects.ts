@@ -1,5 +1,5 @@
 /* Reads and writes the properties of objects. */
-import { oncePer } from '../../../support/memoize.js';
+import { sideTable } from '../../../support/side-table.js';
 import { Status } from '../../domain/errors.js';
 import { emptied, heapObject, withField, type HeapObject } from '../../domain/heap.js';
 import { contains, type Site } from '../../domain/sites.js';
@@ -44,11 +44,12 @@ import { closureIn, forkOver, onSharedStore, releaseUnknownProducer } from './va
 import { noteUnknownExport } from '../packages/unread-packages.js';
 import { noteApplicationErrorName } from '../errors/application-error-names.js';
 import type { TermOperator } from '../../domain/term-operators.js';
+import { runState } from '../run-state.js';
 
-const instances = oncePer<Interpreter, [], Map<Value, Value>>(() => new Map());
+const instances = runState(() => new Map<Value, Value>());
 
 /** The fields that any path has assigned on an object of a library. */
-export const libraryFields = oncePer<Value, [], Map<string, Value>>(() => new Map());
+export const libraryFields = sideTable<Value, Map<string, Value>>(() => new Map());
 
 /** The class that a declared type stands for. */
 export function classOfShape(

@@ -8,7 +8,6 @@
  * The object keeps each field as it is written, so two sends of `{ topic, ...rest }` have the same records.
  * `HeapObject.overrides` has the unknown value that the program gets when it reads such a field.
  */
-import { oncePer } from '../../../support/memoize.js';
 import { heapObject, withOverrides, type HeapObject } from '../../domain/heap.js';
 import { isJoined } from '../../domain/join.js';
 import { structuralValueOf, isKeptInJoin, reachable } from '../../domain/reachability.js';
@@ -30,6 +29,7 @@ import {
 import { instructionsOf, isReturnedAt } from '../../ir/uses.js';
 import { isComputed } from './keys.js';
 import type { Frame, Interpreter, Position } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
 /** Data that is written over an object: all the fields of `spread`, or one field under `key`. */
 export type Overwrite = { readonly spread: Value } | { readonly key: Value };
@@ -158,7 +158,7 @@ function isResultOfTransaction({ sessions, last }: State, site: Site, frame: Fra
 }
 
 /** The first answer for each place stays, so that a retry reads the same values as the first attempt. */
-const outcomeSites = oncePer<Interpreter, [], Map<Site, boolean>>(() => new Map());
+const outcomeSites = runState(() => new Map<Site, boolean>());
 
 /**
  * Whether an object may describe what has happened, as `{ ok: true, ...metadata }` does. Its constants are

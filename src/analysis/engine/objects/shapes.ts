@@ -2,7 +2,6 @@
  * Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes
  * matter to the analysis.
  */
-import { oncePer } from '../../../support/memoize.js';
 import { looksLikeLoggerType } from '../../name-guesses/logging.js';
 import { State } from '../../domain/state.js';
 import type { LazyShape, Shape } from '../../domain/values.js';
@@ -11,6 +10,7 @@ import { neverReturnsWith, type TypeExpression } from '../../ir/type-expression.
 import { isInstalledDeclaration } from '../../project/installed/installed-wrappers.js';
 import { isEsModule, type Export } from '../../project/project.js';
 import type { Interpreter } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
 /** The generic types that are treated as a list of their elements or values. */
 const LISTS: ReadonlySet<string> = new Set([
@@ -32,7 +32,7 @@ const TRANSPARENT: ReadonlySet<string> = new Set(['Readonly', 'Required', 'Parti
 /** A longer name of a library's member is not extended by further members or calls. */
 const MAX_NAME_LENGTH = 80;
 
-const resolvedTypes = oncePer<Interpreter, [], Map<TypeExpression, Shape | undefined>>(() => new Map());
+const resolvedTypes = runState(() => new Map<TypeExpression, Shape | undefined>());
 
 export function resolveType(
   interpreter: Interpreter,

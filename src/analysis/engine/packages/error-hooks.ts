@@ -3,7 +3,6 @@
  * callback such as `onError`, or an override. That function then decides whether the error is swallowed.
  */
 import { appendTo } from '../../../support/multimap.js';
-import { oncePer } from '../../../support/memoize.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { reachable } from '../../domain/reachability.js';
 import { isWithin, type Site } from '../../domain/sites.js';
@@ -13,6 +12,7 @@ import { errorsIn } from '../errors/error-flow.js';
 import { writtenPath } from '../calls/logger-calls.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 import { projectCallOf } from './package-calls.js';
+import { runState } from '../run-state.js';
 
 interface HookCall {
   /** The error that the hook gets, with the package's handler. */
@@ -21,7 +21,7 @@ interface HookCall {
   readonly hook: Site;
 }
 
-const hookCalls = oncePer<Interpreter, [], Map<Site, HookCall[]>>(() => new Map());
+const hookCalls = runState(() => new Map<Site, HookCall[]>());
 
 function hookSiteOf(
   interpreter: Interpreter,

@@ -6,7 +6,6 @@
  * For example, an import must have a value, and `__decorate(…, Bus.prototype, 'send')` must replace `send`.
  */
 import { mentionsProducer } from '../../name-guesses/kafka.js';
-import { oncePer } from '../../../support/memoize.js';
 import { contentsOf } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';
 import type { Outcome, State } from '../../domain/state.js';
@@ -23,6 +22,7 @@ import { hasConstantKeys } from '../objects/keys.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 import { isClassified } from '../calls/results.js';
 import { isPackageSetUp } from '../tables/tables.js';
+import { runState } from '../run-state.js';
 
 interface Export {
   readonly file: string;
@@ -30,10 +30,10 @@ interface Export {
 }
 
 /** The exports of installed files whose values are unknown. */
-const unknownExports = oncePer<Interpreter, [], Map<Value, Export>>(() => new Map());
+const unknownExports = runState(() => new Map<Value, Export>());
 
 /** The methods that a helper may have replaced, in a way that the engine did not see. */
-const doubtedMethods = oncePer<Interpreter, [], Set<IrFunction>>(() => new Set());
+const doubtedMethods = runState(() => new Set<IrFunction>());
 
 /**
  * Records an export of an installed file that is unknown. That matters only if it is used like a transaction

@@ -5,7 +5,6 @@
  *   app.addHook('preHandler', async () => { await mutex.acquire(); });
  *   app.addHook('onResponse', async () => mutex.release());
  */
-import { oncePer } from '../../../support/memoize.js';
 import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
@@ -14,6 +13,7 @@ import { instructionsOf } from '../../ir/uses.js';
 import { outerCall, type Interpreter } from '../interpreter.js';
 import { awaitValue } from '../promises.js';
 import { publish } from '../shared-state.js';
+import { runState } from '../run-state.js';
 
 export interface Hook {
   readonly name: string;
@@ -38,7 +38,7 @@ const AT_END = [
 ];
 
 /** The hooks from `addHook()`. */
-export const addedHooksOf = oncePer<Interpreter, [], Hook[]>(() => []);
+export const addedHooksOf = runState<Hook[]>(() => []);
 
 /** Whether the running code is a file that is searched for error handlers. */
 export const isRemoteCode = (interpreter: Interpreter): boolean =>

@@ -14,6 +14,7 @@ import { addedHooksOf, isPromiseHook, stateAfterHook, type Hook } from './hooks.
 import { outerCall, type Entry, type Interpreter, type Native } from '../interpreter.js';
 import { publish } from '../shared-state.js';
 import { unwrap, wrappersIn } from './wrapped-handlers.js';
+import { runState } from '../run-state.js';
 
 /**
  * Resolves a middleware value to its function. In `app.use(createAuth())` the imported factory was not
@@ -149,7 +150,7 @@ export function initialState(interpreter: Interpreter, entry: Entry, site: Site)
 }
 
 /** The states in which the running middleware of a second call has called `next`. */
-const statesAtNext = oncePer<Interpreter, [], State[]>(() => []);
+const statesAtNext = runState<State[]>(() => []);
 
 /** The `next` of a second call. The path goes on in the next middleware, and does not return. */
 export const nextInSecondCall: Native = (interpreter, { state, args: [error] }) => {

@@ -2,15 +2,15 @@
  * Fastify's plugins. `app.register(async (scope) => { … })` makes a scope that inherits the error handler of
  * `app`, and whose own handler covers only the routes inside it.
  */
-import { oncePer } from '../../../support/memoize.js';
 import { State } from '../../domain/state.js';
 import { ownersOf, type Closure, type Value } from '../../domain/values.js';
 import type { Interpreter } from '../interpreter.js';
 import { publish } from '../shared-state.js';
 import { unwrap } from './wrapped-handlers.js';
+import { runState } from '../run-state.js';
 
 /** The application or scope that registers each plugin. */
-const pluginsOf = oncePer<Interpreter, [], Map<Value, Value>>(() => new Map());
+const pluginsOf = runState(() => new Map<Value, Value>());
 
 const mayHandleErrors = (plugin: Value): plugin is Closure =>
   plugin.kind === 'closure' && ['setErrorHandler', 'addHook'].some((name) => plugin.fn.names.has(name));

@@ -2,11 +2,11 @@
  * A library's wrapper around a route, a middleware or a plugin, such as `asyncHandler(route)` or
  * `createMiddleware(guard)`. If a server gets its result, the wrapper is assumed to call the function.
  */
-import { oncePer } from '../../../support/memoize.js';
 import type { State } from '../../domain/state.js';
 import { isFunction, libraryNameOf, untyped, type Value } from '../../domain/values.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 import { publish } from '../shared-state.js';
+import { runState } from '../run-state.js';
 
 /** Middleware whose callback computes its options or its output, as in `cors(optionsFor)`. */
 const TAKES_OPTIONS = /^(?:cors|morgan|koa-logger|hono\/logger):/;
@@ -15,7 +15,7 @@ const TAKES_OPTIONS = /^(?:cors|morgan|koa-logger|hono\/logger):/;
 const RESULT_OF_EXPORT = /^[^()]*:[^()]*\(\)$/;
 
 /** For the result of each wrapper, the value that it has wrapped. */
-const wrapped = oncePer<Interpreter, [], Map<Value, Value>>(() => new Map());
+const wrapped = runState(() => new Map<Value, Value>());
 
 /** Records the result of an unknown call, if that may wrap its first argument. */
 export function noteWrapper(

@@ -9,6 +9,7 @@ import type { IrFunction, Operand } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
 import { errorsIn } from '../errors/error-flow.js';
 import type { Invocation, Interpreter, Position } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
 /** Whether a value depends on the input or on a transaction. */
 const isVarying = (value: Value): boolean =>
@@ -112,7 +113,7 @@ export const writtenRowsOf = oncePer((fn: IrFunction): number => {
   return rows.filter((parts) => parts.some(({ value }) => typeof value !== 'number')).length;
 });
 
-const tablesByRow = oncePer<Interpreter, [], Map<Value, readonly Value[]>>(() => new Map());
+const tablesByRow = runState(() => new Map<Value, readonly Value[]>());
 
 /** Records that these values are the rows of one table. A row of several tables keeps the longest. */
 export function noteRows(interpreter: Interpreter, rows: readonly Value[]): void {

@@ -4,12 +4,12 @@
  * fetched batches of its other partitions first (src/consumer/worker.js), so an exit in a CRASH listener does
  * not keep them from a broken producer.
  */
-import { oncePer } from '../../../support/memoize.js';
 import type { Site } from '../../domain/sites.js';
 import { untyped, type Value } from '../../domain/values.js';
 import type { Entry, Interpreter } from '../../engine/interpreter.js';
 import type { ClientCall, Creation } from '../events.js';
 import { firstSetting, settingIn } from '../settings-reader.js';
+import { runState } from '../../engine/run-state.js';
 
 interface Consumer {
   readonly site: Site;
@@ -17,7 +17,7 @@ interface Consumer {
 }
 
 /** The consumers by their values, and by their handlers. */
-const consumersOf = oncePer<Interpreter, [], Map<Value, Consumer>>(() => new Map());
+const consumersOf = runState(() => new Map<Value, Consumer>());
 
 export function noteRetries(interpreter: Interpreter, { state, settings, created, site }: Creation): void {
   const retry = settingIn(interpreter, state, settings[0] ?? interpreter.values.undefined, ['retry']);

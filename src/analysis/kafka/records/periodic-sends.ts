@@ -4,7 +4,6 @@
  *
  *   while (true) await publish({ host, at: Date.now() }).catch(replaceProducer);
  */
-import { oncePer } from '../../../support/memoize.js';
 import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { contains, isWithin, type Site } from '../../domain/sites.js';
@@ -25,6 +24,7 @@ import { isTakenFrom } from '../../engine/collections/queues.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
 import type { Observer, OperationEvent } from '../events.js';
+import { runState } from '../../engine/run-state.js';
 
 interface Change {
   readonly receiver?: Value;
@@ -52,7 +52,7 @@ class Successes {
   readonly changes = new Map<Site, Change | undefined>();
 }
 
-const successesOf = oncePer<Interpreter, [], Successes>(() => new Successes());
+const successesOf = runState(() => new Successes());
 
 const followsCommit = ({ isOnSuccessPath, sessions }: State): boolean =>
   isOnSuccessPath && sessions.some(({ phase }) => phase === 'committed');

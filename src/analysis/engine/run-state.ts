@@ -1,0 +1,8 @@
+import { sideTable } from '../../support/side-table.js';
+import type { Interpreter } from './interpreter.js';
+
+/**
+ * Declares a table that one run fills as it goes. All paths and entry points of the run share it, so it is
+ * neither forked nor joined. What holds for only one path belongs in `State`.
+ */
+export const runState = <Table>(create: () => Table): ((run: Interpreter) => Table) => sideTable(create);
