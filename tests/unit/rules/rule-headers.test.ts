@@ -1,13 +1,12 @@
 /* The header of each rule's file lists the checks that report its kinds of findings. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { globSync } from 'tinyglobby';
 import { expect, it } from 'vitest';
 import { rules } from '../../../src/rules/index.js';
 
 const ANALYSIS = new URL('../../../src/analysis/', import.meta.url);
 
-const CHECKS = ['errors', 'offsets', 'usage'].flatMap((folder) =>
-  readdirSync(new URL(`checks/${folder}`, ANALYSIS)).map((name) => `checks/${folder}/${name}`),
-);
+const CHECKS = globSync('checks/*/*.ts', { cwd: ANALYSIS });
 
 it.each(Object.values(rules))('$name names its checks', ({ name, kinds }) => {
   const [header = ''] = readFileSync(new URL(`../rules/${name}.ts`, ANALYSIS), 'utf8').split('*/');
