@@ -77,9 +77,11 @@ ${code}`,
 
 const HEADER = /^\/\*\nRules?: (.+)\n[^]*?\nReported,? ?(.*):\n([^]+?)\nAccepted:\n([^]+?)\n \*\//;
 
+// The other files of these folders only answer questions for the checks.
 const checks = readdirSync(CHECKS, { recursive: true, encoding: 'utf8' })
-  .filter((name) => /^(?!queries)\w+[\\/].*\.ts$/.test(name))
-  .map((name) => ({ name, text: readFileSync(new URL(name, CHECKS), 'utf8') }));
+  .filter((name) => /[\\/].*\.ts$/.test(name))
+  .map((name) => ({ name, text: readFileSync(new URL(name, CHECKS), 'utf8') }))
+  .filter(({ text }) => /^ \* Rules?: |\breport(?:Error)?\(/m.test(text));
 
 it.each(checks)('$name shows what its rule reports and accepts', ({ text }) => {
   const [, names = '', context = '', reported = '', accepted = ''] =
