@@ -81,7 +81,7 @@ const HEADER = /^\/\*\nRules?: (.+)\n[^]*?\nReported,? ?(.*):\n([^]+?)\nAccepted
 const checks = readdirSync(CHECKS, { recursive: true, encoding: 'utf8' })
   .filter((name) => /[\\/].*\.ts$/.test(name))
   .map((name) => ({ name, text: readFileSync(new URL(name, CHECKS), 'utf8') }))
-  .filter(({ text }) => /^ \* Rules?: |\breport(?:Error)?\(/m.test(text));
+  .filter(({ text }) => /^ \* Rules?: |: Check = /m.test(text));
 
 it.each(checks)('$name shows what its rule reports and accepts', ({ text }) => {
   const [, names = '', context = '', reported = '', accepted = ''] =
