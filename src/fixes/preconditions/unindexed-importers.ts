@@ -7,11 +7,13 @@
 import { basename, dirname, extname, parse, resolve } from 'node:path';
 import { MAX_INDEXED_FILES, MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
 import { codeFilesBelow } from '../../analysis/project/code-files.js';
-import { perSnapshot } from '../../analysis/project/snapshot.js';
+import { perProject, perSnapshot } from '../../analysis/project/snapshot.js';
 import { isFile, isInside, readSource } from '../../analysis/project/file-system.js';
 import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/project/resolution/manifest.js';
+import { resolveSpecifier } from '../../analysis/project/resolution/resolver.js';
 import { withoutCommentLines } from '../../analysis/project/scan.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
+import type { FileLocation } from '../target.js';
 
 const SOURCE_FILE = /(?<!\.d)\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/; // but not `.d.ts`
 const GENERATED = /^(?:dist|coverage|\.git|\.yarn|\.pnp\..*)$/;
@@ -75,6 +77,26 @@ function hasPathTo(name: string, other: string, root: string): boolean {
     paths.some(isNamesake) &&
     !importedFiles(other, root).some((target) => isNamesake(target) && codeFilesIn(root).includes(target))
   );
+}
+
+const filesMatching = perProject((pattern, root): readonly string[] => {
+  const expression = new RegExp(pattern);
+  return codeFilesIn(root).filter((file) => expression.test(readSource(file, MAX_SCANNED_BYTES) ?? ''));
+});
+
+/** Whether the text of another file of the project matches a pattern without flags. Nothing is parsed. */
+export const mayOccurInOtherFile = ({ file, root }: FileLocation, { source }: RegExp): boolean =>
+  isFile(file) &&
+  (codeFilesIn(root).length > MAX_INDEXED_FILES ||
+    filesMatching(source, root).some((other) => other !== file));
+
+/** Whether the `main` of a file's package.json names it. */
+export function isMainFile({ file, root }: FileLocation): boolean {
+  const folder = packageFolderOf(dirname(file), root);
+  const main = manifestIn(folder)?.['main'];
+  if (typeof main !== 'string') return false;
+  const target = resolveSpecifier(`./${main}`, resolve(folder, 'package.json'), root);
+  return target.kind === 'file' && target.file === file;
 }
 
 export function mayHaveUnindexedImporter(file: string, root: string): boolean {
