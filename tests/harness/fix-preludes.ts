@@ -1,4 +1,4 @@
-/* The first lines of programs that tests of fixes unsafe. */
+/* The first lines of programs that tests of unsafe fixes. */
 
 const UNRESOLVED = `import { library, classify, policy, sleep, _ } from './elsewhere.js';`;
 

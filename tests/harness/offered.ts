@@ -29,6 +29,9 @@ export const RESTARTS = {
   onlyIterator: suggestedRestart(
     'Only a record that is written as `{ topic, value }` gets an autofix. Check that this one holds no iterator, which the first send would empty.',
   ),
+  changing: suggestedRestart(
+    'Only a record that is computed before the first attempt gets an autofix. Check that no other code changes what this one reads while a send is pending.',
+  ),
   iterator:
     'Only a record that is written as `{ topic, value }` gets an autofix. Check that this one holds no iterator, which the first send would empty.',
 };

@@ -4,7 +4,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { isAbsentValue, type LoopNode } from '../../support/syntax/node-kinds.js';
 import { memberName } from '../../support/syntax/static-name.js';
 import { isMutated, isWritten } from '../../support/syntax/usage.js';
-import { resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { isDeclaredAsExport, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
 import {
   MAY_SKIP_LOOP,
   NEEDS_REVIEW,
@@ -26,6 +26,9 @@ import type { RetryLoop } from './retry-loop.js';
 export function lengthOf(source: Source, expression: TSESTree.Node): number | undefined {
   const array = resolved(source, expression);
   if (array.type !== T.ArrayExpression || usesOf(source, expression).some(isMutated)) return undefined;
+  // Another file can shorten `export const DELAYS = [100, 200]`.
+  const variable = variableOf(source, expression);
+  if (variable && isDeclaredAsExport(variable)) return undefined;
   return array.elements.some((element) => element?.type === T.SpreadElement)
     ? undefined
     : array.elements.length;

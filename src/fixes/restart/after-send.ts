@@ -4,7 +4,9 @@
  *
  *   while (!isSent) { try { await producer.send(record); isSent = true; checkpoint(); } catch (error) { … } }
  */
+import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { hasType } from '../../support/syntax/node-kinds.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import { functionOf } from '../calls.js';
@@ -15,9 +17,16 @@ import type { Retry } from './retry.js';
 export function onlyLogsAfterSend(context: FixContext, { send, handler }: Retry): boolean {
   if (handler.type !== T.CatchClause) return true; // `send.catch(handler)`
   // A node that ends after the send runs after it. That includes `confirm(await producer.send(record))`.
-  return nodesIn(context.sourceCode, handler.parent.block)
-    .filter((node) => node.range[1] > send.range[1])
-    .every((node) => cannotFail(context, send, node));
+  const later = nodesIn(context.sourceCode, handler.parent.block).filter(
+    (node) => node.range[1] > send.range[1],
+  );
+  // After `isSent = true`, even the getter of `store.offset` must not throw. A log line may read members.
+  const flag = later.find((node) => node.type === T.AssignmentExpression);
+  const mayRunAccessor = (node: TSESTree.Node): boolean =>
+    hasType(node, [T.MemberExpression, T.SpreadElement]) &&
+    node.range[0] >= (flag?.range[1] ?? Infinity) &&
+    !later.some((call) => call.type === T.CallExpression && contains(call, node));
+  return later.every((node) => cannotFail(context, send, node) && !mayRunAccessor(node));
 }
 
 function cannotFail(context: FixContext, send: TSESTree.Node, node: TSESTree.Node): boolean {

@@ -12,7 +12,7 @@ import { importedFrom } from '../../support/syntax/imported-from.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';
 import { staticName } from '../../support/syntax/static-name.js';
 import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
-import { isCalled } from '../../support/syntax/usage.js';
+import { isCalled, isMutated } from '../../support/syntax/usage.js';
 import {
   globalPathOf,
   initialiserOf,
@@ -23,6 +23,7 @@ import {
   variableOf,
 } from '../../support/syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
+import { mayOccurInOtherFile } from '../preconditions/unindexed-importers.js';
 import type { FileLocation } from '../target.js';
 import { isFactory } from './factories.js';
 import { baseOf } from './references.js';
@@ -34,9 +35,22 @@ export function isCreation(context: FixContext, expression: TSESTree.Node): bool
 
   const specifier = importedFrom(sourceCode, node.callee);
   if (specifier === undefined || !isDependency(specifier, location)) return false;
-  if (!isOfPackage(context, baseOf(node.callee))) return false;
+  if (!isOfPackage(context, baseOf(node.callee)) || mayBeSharedByPackage(specifier, location)) return false;
   if (!node.arguments.every((argument) => isData(sourceCode, argument))) return false;
   return node.type === T.NewExpression || isFactory(context, node.callee, specifier);
+}
+
+/** A call such as `.send(record)`, `.sendOffsetsToTransaction(…)` or `.abortTransaction()`. */
+const TRANSACTION_CALL = /\.(?:send\w*|abortTransaction|commitTransaction)(?:\(|\.bind\()/;
+
+/**
+ * A package's new object may wrap a producer that it also gives to other files:
+ *   export class Producer { send(record) { return shared.send(record); } }
+ * That matters if another file imports the package, and another file sends or ends a transaction.
+ */
+function mayBeSharedByPackage(specifier: string, location: FileLocation): boolean {
+  const quotedName = new RegExp(`['"\`]${splitSpecifier(specifier)?.name ?? specifier}['"\`/]`);
+  return mayOccurInOtherFile(location, quotedName) && mayOccurInOtherFile(location, TRANSACTION_CALL);
 }
 
 /** The one value of a variable that is not declared as an export. */
@@ -78,17 +92,22 @@ function isOfPackage(context: FixContext, base: TSESTree.Node): boolean {
   return value?.type === T.NewExpression && onlyCallsMethods && isCreation(context, value);
 }
 
-/** The keys whose values are a client's settings wherever they come from, such as `'bootstrap.servers'`. */
-const SETTING = /\.|^(?:brokers|bootstrapServers|clientId|transactionalId)$/;
+/**
+ * The keys whose values are data wherever they come from, as in `'bootstrap.servers': config.brokers`. The
+ * classes in `'interceptor.classes': [Audit]` are code, which may be given the producer.
+ */
+const SETTING = /\.(?!class(?:es)?$)\w+$|^(?:brokers|bootstrapServers|clientId|transactionalId)$/;
 
 /**
  * Whether an argument holds neither another producer, as in `new Session({ producer })`, nor a callback that
  * could be given the new one.
  */
-function isData(source: Source, expression: TSESTree.Node): boolean {
+export function isData(source: Source, expression: TSESTree.Node): boolean {
   const node = resolved(source, expression);
   // A constant must be declared before its use, which also ends the search in `const a = { a }`.
   if (node.range[1] > expression.range[1]) return false;
+  // `settings.onReady = (producer) => …` adds a callback later.
+  if (usesOf(source, unwrapped(expression)).some(isMutated)) return false;
   switch (node.type) {
     case T.Literal:
     case T.TemplateLiteral:

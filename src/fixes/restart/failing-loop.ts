@@ -11,8 +11,9 @@
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump, isProcessExit } from '../../support/syntax/exits.js';
-import { operationsIn } from '../calls.js';
+import { hasType } from '../../support/syntax/node-kinds.js';
 import { globalPathOf } from '../../support/syntax/variables.js';
+import { operationsIn } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { siblingsAfter } from '../editing/statements.js';
 import { lengthOf } from '../repairs/attempt-count.js';
@@ -21,6 +22,15 @@ import { LoopVariables, type Values } from './loop-variables.js';
 
 const MAX_ATTEMPTS = 1000;
 const MAX_PATHS = 100;
+/** The syntax around the send in `const result = (await producer.send(record)) as Metadata;` and the like. */
+const UNCONDITIONAL = [
+  T.AwaitExpression,
+  T.TSAsExpression,
+  T.ExpressionStatement,
+  T.ReturnStatement,
+  T.VariableDeclaration,
+  T.VariableDeclarator,
+];
 
 /** One way in which some statements complete. A path that throws is dropped. */
 interface Path {
@@ -210,13 +220,12 @@ class FailingLoop {
  * Undefined unless every path from there reaches the send or throws, and the last attempt throws.
  */
 export function restartPointsOf(context: FixContext, retry: RetryLoop): TSESTree.Node[] | undefined {
-  const { finding } = context;
   const { block } = retry.handler.parent;
-  const alwaysSends = block.body.some(
-    (statement) =>
-      contains(statement, finding.call) &&
-      [T.ExpressionStatement, T.VariableDeclaration, T.ReturnStatement].includes(statement.type),
-  );
+  // The next attempt must not skip the send, as `signal.aborted ? null : await producer.send(record)` can.
+  const alwaysSends = context.sourceCode
+    .getAncestors(context.finding.call)
+    .filter((node) => node !== block && contains(block, node))
+    .every((node) => hasType(node, UNCONDITIONAL) || ('operator' in node && node.operator === '='));
   if (!alwaysSends || enclosingFunction(block) !== enclosingFunction(retry.loop)) return undefined;
 
   // The restart ends the `catch`, so an `if (…) break;` after the `try` could still skip the next attempt.

@@ -17,6 +17,7 @@ import {
   DELAYS_SEND,
   HAS_STRAY_CALL,
   MAY_BE_ITERATOR,
+  MAY_CHANGE_RECORD,
   OWN_PRODUCER,
   SAFE,
   SHARES_PRODUCER,
@@ -32,7 +33,7 @@ import { holdsOnlyThisSend } from './only-send.js';
 import { allCallsOn } from './producer-calls.js';
 import { retryOf, type Retry } from './retry.js';
 import { sendsSameRecords } from './same-records.js';
-import { sendsSingleRecord } from './single-record.js';
+import { isConstantDuring, sendsSingleRecord } from './single-record.js';
 import { hasStrayCall } from './stray-calls.js';
 
 const CURABLE: readonly Category[] = [...RETRIABLE_CATEGORIES, 'producer-abortable'];
@@ -75,7 +76,12 @@ export function withRestart(given: FixContext): Unnamed[] {
   if (!onlyLogsAfterSend(given, retry)) return [];
 
   const change = restartEdits(context.sourceCode, retry);
-  const forRecord = sendsSingleRecord(context, retry.send) ? SAFE : MAY_BE_ITERATOR;
-  const applicability = weakest(safetyForProducer(context, retry), forRecord);
+  const applicability = weakest(
+    safetyForProducer(context, retry),
+    sendsSingleRecord(context, retry.send) ? SAFE : MAY_BE_ITERATOR,
+    retry.send.arguments.every((record) => isConstantDuring(context, retry, record))
+      ? SAFE
+      : MAY_CHANGE_RECORD,
+  );
   return change ? [{ change, applicability, autofix: { is: 'restart' } }] : [];
 }

@@ -1,4 +1,5 @@
 /* Lists the calls of a function, and what they pass, if no other code can call it. */
+import { parse } from 'node:path';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { referencesTo } from '../../support/syntax/function-references.js';
 import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
@@ -8,7 +9,8 @@ import { isCalled, isMutated, isWritten } from '../../support/syntax/usage.js';
 import { globalPathOf, isReassigned, variableOf } from '../../support/syntax/variables.js';
 import { directOperationsAt } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
-import { isCalledOnlyByName, namesakesOf } from '../preconditions/possible-callers.js';
+import { holderIn, isCalledOnlyByName, namesakesOf } from '../preconditions/possible-callers.js';
+import { isMainFile, mayOccurInOtherFile } from '../preconditions/unindexed-importers.js';
 import { allNodesOf } from './references.js';
 
 /** Every call of a function. Undefined if another file may call it, or it is used as a value. */
@@ -21,7 +23,19 @@ export function allCallsOf(context: FixContext, fn: FunctionNode): TSESTree.Call
   if (!isCalledOnlyByName(sourceCode, fn) || readsOwnExports(sourceCode)) return undefined;
   // `producer.send(record)` does not mention a function that is named `send`.
   const mentions = namesakesOf(sourceCode, fn).filter((name) => !isClientMethod(context, name));
-  return mentions.every(isCalled) && !context.isImported() ? callsAround(mentions) : undefined;
+  return mentions.every(isCalled) && !mayBeCalledElsewhere(context, fn) ? callsAround(mentions) : undefined;
+}
+
+/**
+ * Not every import can be resolved, so the function's name in another file counts as a call:
+ *   const { publish } = require('@lib/publish'); // an alias that is registered at run time
+ */
+function mayBeCalledElsewhere({ isImported, location }: FixContext, fn: FunctionNode): boolean {
+  const ownName = lastNameOf(holderIn(fn.parent) ?? fn.id ?? fn);
+  // Other files know `export default async function () { … }` only by the name of its file.
+  const name = ownName === undefined || ownName === 'exports' ? parse(location.file).name : ownName;
+  const word = new RegExp(`(?<!\\w)${name.replaceAll(/\W/g, '.')}(?!\\w)`);
+  return isImported() || isMainFile(location) || mayOccurInOtherFile(location, word);
 }
 
 const isClientMethod = (context: FixContext, { parent: member }: TSESTree.Node): boolean =>

@@ -59,14 +59,17 @@ const hasLoopAround = ({ sourceCode }: FixContext, node: TSESTree.Node, other: T
 /** The last begin before a send, if it is a statement of its own, awaited or not, and always runs. */
 function beginOf(context: FixContext, send: TSESTree.Node): TSESTree.CallExpression | undefined {
   const fn = enclosingFunction(send);
-  const begin = statementsBefore(send, fn?.range[0] ?? 0)
+  const statements = statementsBefore(send, fn?.range[0] ?? 0);
+  const begin = statements
     .flatMap((statement) => nodesIn(context.sourceCode, statement))
     .findLast((node) => directOperationsAt(context, node).has('begin'));
-  if (begin?.type !== T.CallExpression || enclosingFunction(begin) !== fn) return undefined;
+  if (begin?.type !== T.CallExpression) return undefined;
 
-  const expression = begin.parent.type === T.AwaitExpression ? begin.parent : begin;
-  const isWholeStatement = expression.parent.type === T.ExpressionStatement;
-  return isWholeStatement && isAlwaysInOwnTransaction(context, send) ? begin : undefined;
+  // A nested begin may be skipped, and the transaction then holds the earlier records too:
+  //   if (count === 100) { await producer.commitTransaction(); await producer.beginTransaction(); }
+  const { parent } = begin.parent.type === T.AwaitExpression ? begin.parent : begin;
+  const alwaysRuns = parent.type === T.ExpressionStatement && statements.includes(parent);
+  return alwaysRuns && isAlwaysInOwnTransaction(context, send) ? begin : undefined;
 }
 
 type Shape = Pick<Retry, 'handler' | 'code' | 'points'>;

@@ -1,6 +1,6 @@
 /* Finds a call that can act on the transaction of another function, because its own has begun none. */
-import { BOUNDARIES, JAVA_ABORT, JAVA_BEGIN, JAVA_METHODS } from '../../clients/java-methods.js';
-import { enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { BOUNDARIES, JAVA_ABORT, JAVA_BEGIN, JAVA_COMMIT, JAVA_METHODS } from '../../clients/java-methods.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { chainEnd, isChainCall } from '../../support/syntax/promise-chain.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
@@ -12,7 +12,7 @@ import { allCallsOf } from './known-calls.js';
 const NEEDS_TRANSACTION: readonly string[] = [
   ...JAVA_METHODS.send,
   ...JAVA_METHODS.sendOffsets,
-  ...JAVA_METHODS.commit,
+  JAVA_COMMIT,
   JAVA_ABORT,
 ];
 
@@ -28,10 +28,14 @@ export function hasStrayCall(context: FixContext, calls: readonly TSESTree.Node[
       : '';
   }
 
+  // A send after `try { await producer.commitTransaction(); } catch { … }` no longer follows the begin.
+  const mayCommit = (statement: TSESTree.Node): boolean =>
+    calls.some((call) => methodOf(call) === JAVA_COMMIT && contains(statement, call));
+
   function followsOwnBegin(node: TSESTree.Node, visited: readonly TSESTree.Node[]): boolean {
     const fn = enclosingFunction(node);
     const boundary = statementsBefore(node, fn?.range[0] ?? 0)
-      .map(awaitedMethodOf)
+      .map((statement) => (mayCommit(statement) ? JAVA_COMMIT : awaitedMethodOf(statement)))
       .findLast((method) => BOUNDARIES.includes(method));
     if (boundary !== undefined) return boundary === JAVA_BEGIN;
     if (!fn || visited.includes(fn)) return false;

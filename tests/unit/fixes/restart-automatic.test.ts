@@ -69,6 +69,16 @@ describe('a producer that its file creates', () => {
       '',
     ],
     ['an exported client', 'kafka.producer()', 'export const kafka = new Kafka();'],
+    [
+      'a constructor with a plug-in',
+      "new KafkaProducer({ 'interceptor.classes': [Audit] })",
+      "import { Audit } from './kafka.js';",
+    ],
+    [
+      'settings that get a callback later',
+      'new KafkaProducer(settings)',
+      'const settings = {}; settings.onReady = (self) => (globalThis.shared = self);',
+    ],
     ['a cache', `(globalThis.shared ??= ${NEW})`, ''],
   ])('may be shared if it comes from %s', (_name, value, head) => {
     expect(offerFor(created(value, head), { ...IMPORTER, 'kafka.js': '' })).toBe(RESTARTS.shared);
@@ -87,6 +97,20 @@ describe('a producer that its file creates', () => {
     };
 
     expect(offerFor(created('createProducer()'), { ...IMPORTER, ...installed })).toBe(offer);
+  });
+
+  it.each([
+    ["import { getProducer } from 'java-kafka'; await getProducer().send(record);", '', RESTARTS.shared],
+    ["new (require('java-kafka/pool').Producer)().abortTransaction();", '', RESTARTS.shared],
+    [
+      "export { shared } from 'java-kafka';",
+      "import { shared } from './a.js'; shared.send(record);",
+      RESTARTS.shared,
+    ],
+    ["import { state } from 'java-kafka'; state.failNext('send'); console.log(state.sent);", '', 'autofix'],
+    ['', 'export const route = (request, response) => response.send();', 'autofix'],
+  ])('may be shared by its package if other files import that and send: %s %s', (a, b, offer) => {
+    expect(offerFor(KEPT, { ...IMPORTER, 'a.js': a, 'b.js': b })).toBe(offer);
   });
 
   it("may be shared if its package is the project's own", () => {
@@ -170,6 +194,7 @@ describe("the file's other calls on the producer", () => {
     'await producer.abortTransaction();',
     COMMIT,
     `${BEGIN} ${COMMIT} await ${SEND};`,
+    `${BEGIN} try { ${COMMIT} } finally { console.log('done'); } await ${SEND};`,
     `${BEGIN} setTimeout(() => ${SEND}, 1000); ${COMMIT}`,
     `producer.beginTransaction(); await ${SEND}; ${COMMIT}`,
   ])('may not be `%s`', (body) => {
@@ -197,6 +222,22 @@ describe('a producer that is a parameter', () => {
     expect(offerFor(GIVEN, { 'package.json': '{ "exports": "./publish.js" }' })).toBe(SHARED);
   });
 
+  it.each<Files>([
+    { 'main.js': "const { publish } = require('@lib/publish');" },
+    { 'main.js': "require('auto-load')('lib').orders.publish(producer, record);" },
+    { 'package.json': '{ "main": "publish.js" }' },
+    { 'package.json': '{ "main": "./publish" }' },
+  ])('may come from a file whose import is not resolved: %o', (files) => {
+    expect(offerFor(GIVEN, files)).toBe(SHARED);
+  });
+
+  it("may come from a file that has the name of an anonymous function's file", () => {
+    const code = GIVEN.replace('async function publish', 'default async function');
+
+    expect(offerFor(code, { 'main.js': "require('@lib/publisher');" })).toBe('autofix');
+    expect(offerFor(code, { 'main.js': "require('@lib/publish');" })).toBe(SHARED);
+  });
+
   it.each([
     [`await publish(${NEW}, { topic: 'orders', value: 'a' });`, 'autofix'],
     [
@@ -217,12 +258,83 @@ describe('a producer that is a parameter', () => {
 it.each([
   'value',
   "{ topic: 'orders', messages: value }",
-  "{ topic: 'orders', value: 'a', ...value }",
   "{ topic: 'orders', value: 'a', messages: value }",
 ])('only suggests the restart if another file may put an iterator into %s', (record) => {
   const code = `${IMPORT} const producer = ${NEW}; export async function publish(value) { ${retry('producer', record)} }`;
 
   expect(offerFor(code)).toBe(RESTARTS.onlyIterator);
+});
+
+describe('a record that each attempt evaluates', () => {
+  const STATE = {
+    'state.js':
+      "export const TOPIC = 'orders'; export let current; export const set = (next) => (current = next);",
+  };
+  const sending = (
+    record: string,
+    before = '',
+  ): string => `${IMPORT} import { TOPIC, current } from './state.js';
+    const producer = ${NEW};
+    export async function publish(order) { ${before} ${retry('producer', record)} }`;
+
+  it.each([
+    ["{ topic: TOPIC, key: `a`, value: order, headers: { source: 'shop' } }", ''],
+    ['{ topic: TOPIC, value }', 'const value = JSON.stringify(order);'],
+    ['record', 'const record = { topic: TOPIC, value: JSON.stringify(order) };'],
+  ])('may be %s', (record, before) => {
+    expect(offerFor(sending(record, before), { ...IMPORTER, ...STATE })).toBe('autofix');
+  });
+
+  it.each(['JSON.stringify(order)', 'order.next', '`${order}`', 'new Set(order)', '{ ...order }', 'current'])(
+    'may change if its value is %s',
+    (value) => {
+      expect(offerFor(sending(`{ topic: TOPIC, value: ${value} }`), { ...IMPORTER, ...STATE })).toBe(
+        RESTARTS.changing,
+      );
+    },
+  );
+
+  it.each([
+    ['', 'autofix'],
+    ['await publish({ id: 1 });', 'autofix'],
+    ['const order = { id: 1 }; const sent = publish(order); await 0; order.id = 2;', RESTARTS.changing],
+  ])("is judged by its file's calls if no other file has one: %s", (call, offer) => {
+    const code = `${sending("{ topic: 'orders', value: JSON.stringify(order) }")} ${call}`;
+
+    expect(offerFor(code, STATE)).toBe(offer);
+  });
+
+  it('may change if the top level assigns its variable', () => {
+    const code = `${sending('{ topic: TOPIC, value }')} let value = 'a'; const first = publish(); await 0; value = 'b';`;
+
+    expect(offerFor(code, STATE)).toBe(RESTARTS.changing);
+  });
+
+  it('may both change and hold an iterator if it has a spread', () => {
+    expect(offerFor(sending("{ topic: 'orders', value: 'a', ...order }"))).toBe(
+      `${RESTARTS.onlyIterator} ${RESTARTS.changing.replace(/^.*?again. /, '')}`,
+    );
+  });
+
+  it.each([
+    ['const value = order;', 'autofix'],
+    ['const value = JSON.stringify(order);', RESTARTS.changing],
+    ['const { value } = order;', RESTARTS.changing],
+  ])('is judged by `%s` inside the loop', (declaration, offer) => {
+    const code = `${IMPORT} const producer = ${NEW};
+      export async function publish(order) {
+        await producer.beginTransaction();
+        for (let attempt = 1; ; attempt++) {
+          ${declaration}
+          try { await producer.send({ topic: 'orders', value }); break; } catch (error) {
+            if (error.name !== 'TimeoutException' || attempt === 3) throw error;
+          }
+        }
+        await producer.commitTransaction();
+      }`;
+
+    expect(offerFor(code)).toBe(offer);
+  });
 });
 
 describe('code after the send in its try', () => {
@@ -253,6 +365,9 @@ describe('code after the send in its try', () => {
   it.each([
     loop('checkpoint();'),
     loop('verify();'),
+    loop('const offset = checkpoint.offset;'),
+    loop('checkpoint.offset = 1;'),
+    loop('const all = [...checkpoint];'),
     loop('new checkpoint();'),
     loop('checkpoint`sent`;'),
     loop('console.log(checkpoint());'),

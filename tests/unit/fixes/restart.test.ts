@@ -70,6 +70,53 @@ it('only suggests the restart after a begin that is not awaited, and awaits that
   }`);
 });
 
+describe('a resend that may not replace the whole transaction', () => {
+  const RETRY = `for (let attempt = 1; ; attempt++) {
+    try { await producer.send(record); break; } catch (error) {
+      if (error.name !== 'TimeoutException' || attempt === 3) throw error;
+    }
+  }`;
+  const publisher = (body: string): string => `export async function publish(producer, record, options) {
+    await producer.beginTransaction(); ${body} await producer.commitTransaction();
+  }`;
+  const ROLL_OVER = 'await producer.commitTransaction(); await producer.beginTransaction();';
+
+  it.each<[string, string, string | RegExp, string]>([
+    [
+      'the last begin is conditional',
+      publisher(`await producer.send(options.audit); if (options.split) { ${ROLL_OVER} } ${RETRY}`),
+      /if \(options.split\) \{(.*?)\}/,
+      '$1',
+    ],
+    [
+      'the last begin is in a loop',
+      publisher(
+        `for (const row of options.rows) { await producer.send(row); if (row.isLast) { ${ROLL_OVER} } } ${RETRY}`,
+      ),
+      /for \(const row.*\} \} /,
+      '',
+    ],
+    [
+      'an attempt may skip the send',
+      publisher(RETRY.replace('await', 'const result = options.isCancelled ? null : await')),
+      'options.isCancelled ? null :',
+      '',
+    ],
+    [
+      'a logical assignment may skip the send',
+      publisher(`let result = options.cached; ${RETRY.replace('await', 'result ??= await')}`),
+      '??=',
+      '=',
+    ],
+    [
+      'another file may shorten the list of delays',
+      `export const DELAYS = [1, 2, 3]; ${publisher(`let attempt = 0; ${RETRY.replace('let attempt = 1; ; attempt++', 'const delay of DELAYS').replace('attempt ===', '++attempt ===')}`)}`,
+      'export const',
+      'const',
+    ],
+  ])('is not restarted: %s', expectExcluded);
+});
+
 describe('a JSDoc type', () => {
   const RETRY = `await this.producer.beginTransaction();
     try { await this.producer.send(record); } catch (error) {
