@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { requireMatchingOffsets } from '../../../src/rules/require-matching-offsets.js';
 import { lint } from '../../harness/lint.js';
 import { RuleTester } from '../../harness/rule-tester.js';
-import { eachBatch, SEND, sendOffsets } from './batch-programs.js';
+import { eachBatch, SEND, sendOffsets } from '../../harness/programs/batches.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
 
 const STOP = 'if (!isRunning() || isStale()) break;';

@@ -3,7 +3,7 @@ import { requireRewindAfterAbort } from '../../../src/rules/require-rewind-after
 import { lint } from '../../harness/lint.js';
 import { KAFKA_MODULE, TestProject } from '../../harness/linted-project.js';
 import { RuleTester } from '../../harness/rule-tester.js';
-import * as batches from './batch-programs.js';
+import * as batches from '../../harness/programs/batches.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
 const SKIPS =
   'This handler goes on to the next record after an abort, so the next commit skips the aborted input.';
