@@ -20,7 +20,7 @@ const SUITES = {
 const SLOW_FILES = [
   'taxonomy/{states,mistakes}',
   'fixes/{repairs,restart,conditions,safety,verification,deletion-gate}',
-  'cli/{recipes,recipes-in-a-project,beside-eslint}',
+  'cli/{recipes,recipes-in-a-project,check/eslint-set-up}',
 ].map((names) => `tests/unit/${names}.test.ts`);
 
 const testsIn = (folders: readonly string[]): string[] => folders.map((name) => `tests/${name}/**/*.test.ts`);

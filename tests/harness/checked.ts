@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { CheckResult } from '../../src/cli/check/result.js';
 import { invoked } from './invoked.js';
+import { TestProject, type Files } from './linted-project.js';
 
 export const KAFKAJS = `import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
@@ -34,3 +35,8 @@ export async function checked(folder: string, ...args: string[]): Promise<CheckR
 
 export const placesIn = ({ reports }: CheckResult): string[] =>
   reports.map(({ file, line, rule }) => `${file}:${line} ${rule}`);
+
+export async function noteTextsOn(files: Files): Promise<string> {
+  const { out } = await invoked(['check', '-f', 'json'], new TestProject(files).root);
+  return (JSON.parse(out) as { notes: { message: string }[] }).notes.map(({ message }) => message).join('\n');
+}

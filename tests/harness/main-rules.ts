@@ -24,3 +24,9 @@ export const javaTransaction = (handler: string): string => `export async functi
 
 export const RESEND_OR_LOG = `if (e instanceof TimeoutException) await producer.send(record);
     else console.error(e);`;
+
+export const replacementAdvice = (close: 'close' | 'disconnect'): string =>
+  `replace the producer: ${close} it, ignoring errors, and create a new one when the next transaction starts.`;
+
+export const swallowedMessage = (method: string, line = 4): string =>
+  `This handler swallows application-recoverable errors from \`${method}()\` (line ${line}), which leave the producer unusable.`;

@@ -17,17 +17,12 @@ const MESSAGE_TESTS = [
   'tests/unit/rules/',
   'tests/unit/fixes/',
   'tests/docs/runner/contract.test.ts',
-  'tests/unit/analysis/checks/errors/never-true.test.ts',
-  'tests/unit/analysis/checks/errors/recovery.test.ts',
-  'tests/unit/analysis/checks/errors/recovery-owners.test.ts',
-  'tests/unit/analysis/checks/errors/pending-commits.test.ts',
-  'tests/unit/analysis/engine/queues.test.ts',
-  'tests/unit/analysis/checks/errors/repeats.test.ts',
-  'tests/unit/analysis/checks/errors/replays-in-loops-and-races.test.ts',
-  'tests/unit/analysis/checks/offsets/stale-offsets.test.ts',
+  'tests/unit/analysis/checks/',
+  'tests/unit/analysis/engine/collections/queues.test.ts',
   'tests/unit/analysis/engine/tables/tables.test.ts',
-  'tests/unit/analysis/engine/late-calls.test.ts',
+  'tests/unit/analysis/kafka/recognition/outside-sends.test.ts',
   'tests/unit/analysis/models/races.test.ts',
+  'tests/unit/analysis/results/notes/kept-producers.test.ts',
 ];
 
 interface FinishedTest {

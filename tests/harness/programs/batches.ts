@@ -42,3 +42,16 @@ async function eachBatch({ batch, resolveOffset, heartbeat, isRunning, isStale }
   ${after}
 }
 await consumer.run({ autoCommit: false, ${options} eachBatch });`);
+
+export const pipelineOffsets = (offset = 'String(Number(batch.lastOffset()) + 1)', group = "'g'"): string =>
+  `await tx.sendOffsets({ consumerGroupId: ${group}, topics: [{ topic: 'in', partitions: [{ partition: 0, offset: ${offset} }] }] });`;
+export const pipeline = (work: string, source = "'main:9092'"): string => `import { Kafka } from 'kafkajs';
+  import { validate } from 'schemas';
+  const options = { topic: 'in' };
+  const producer = new Kafka({ brokers: ['main:9092'] }).producer({ transactionalId: 't' });
+  const consumer = new Kafka({ brokers: [${source}] }).consumer({ groupId: 'g' });
+  consumer.run({ autoCommit: false, async eachBatch({ batch, pause, resolveOffset }) {
+    const tx = await producer.transaction();
+    ${work}
+    await tx.commit();
+  } });`;

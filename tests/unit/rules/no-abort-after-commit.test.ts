@@ -1,7 +1,10 @@
-import { RuleTester } from '../../harness/rule-tester.js';
+import { expect, it } from 'vitest';
 import { noAbortAfterCommit } from '../../../src/rules/no-abort-after-commit.js';
-import { supervised } from '../../harness/fix-preludes.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { supervised } from '../../harness/fix-preludes.js';
+import { begunPublisher, replaceablePublisher } from '../../harness/programs/kafkajs.js';
+import { messagesFrom } from '../../harness/reports.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const ruleTester = new RuleTester();
 
@@ -512,4 +515,28 @@ export class Orders {
       ],
     },
   ],
+});
+
+const REPLACE = 'await current.disconnect().catch(console.error); current = undefined;';
+
+it('does not ask for a new producer where the handler already creates one', () => {
+  const handler = `await tx?.abort().catch(console.error); ${REPLACE} return false;`;
+
+  expect(messagesFrom('no-abort-after-commit', replaceablePublisher(handler))).toEqual([
+    'kafkajs cannot abort after the commit on line 4 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called. After a failed commit, do not resend the records, and still replace the producer or exit.',
+  ]);
+});
+
+it.each([
+  ['await tx.abort(); throw error;', true],
+  ['await tx.abort(); console.error(error);', true],
+  ['await tx.abort().catch(console.error); throw error;', false],
+  ['try { await tx.abort(); } catch {} console.error(error);', false],
+])('the help for an abort after a commit in `%s` asks for a guard: %s', (handler, isAsked) => {
+  const code = kafkajs(
+    begunPublisher(`try { await tx.send(record); await tx.commit(); } catch (error) { ${handler} }`),
+  );
+  const [message] = messagesFrom('no-abort-after-commit', code);
+
+  expect(message?.includes("catch the abort's own error")).toBe(isAsked);
 });

@@ -1,6 +1,9 @@
-import { RuleTester } from '../../harness/rule-tester.js';
+import { expect, it } from 'vitest';
 import { noAbortableHandlingAroundAbort } from '../../../src/rules/no-abortable-handling-around-abort.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { begunPublisher } from '../../harness/programs/kafkajs.js';
+import { messagesFrom } from '../../harness/reports.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const ruleTester = new RuleTester();
 
@@ -419,4 +422,13 @@ export class Orders {
       ],
     },
   ],
+});
+
+it('names the flag that a check compares with `true`', () => {
+  const code = kafkajs(`const has = (field, value) => (error) => error[field] === value;
+    ${begunPublisher("await tx.abort().catch((error) => { if (has('abortable', true)(error)) return tx.abort(); throw error; });")}`);
+
+  expect(messagesFrom('no-abortable-handling-around-abort', code)).toEqual([
+    'This checks the error from `abort()` (line 2) for `abortable`, but a failed abort must not be treated as abortable (KIP-1050). Remove the branch. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+  ]);
 });

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
-import { RuleTester } from '../../harness/rule-tester.js';
 import { noDefunctProducerReuse } from '../../../src/rules/no-defunct-producer-reuse.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { lint } from '../../harness/lint.js';
+import { messagesFrom } from '../../harness/reports.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const ruleTester = new RuleTester();
 
@@ -414,4 +415,22 @@ it('speaks when the more specific rule is switched off', () => {
   expect(rulesFor('/* eslint kafka-transactions/require-application-recoverable-path: off */')).toContain(
     'no-defunct-producer-reuse',
   );
+});
+
+it('a record that is too large is no example of an error that breaks a librdkafka producer', () => {
+  const code = rdkafka(`export async function publish(values) {
+    const failures = [];
+    for (const value of values) {
+      await begin();
+      try { producer.produce('t', null, value); } catch (error) { await abort(); failures.push(error); continue; }
+      await commit();
+    }
+    return failures;
+  }`);
+
+  expect(messagesFrom('no-defunct-producer-reuse', code)).toMatchInlineSnapshot(`
+    [
+      "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). The handler on line 5 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+    ]
+  `);
 });

@@ -1,6 +1,8 @@
-import { RuleTester } from '../../harness/rule-tester.js';
+import { expect, it } from 'vitest';
 import { noFloatingTransactionCall } from '../../../src/rules/no-floating-transaction-call.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { lint } from '../../harness/lint.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const ruleTester = new RuleTester();
 
@@ -438,4 +440,67 @@ export function open() {
       ],
     },
   ],
+});
+
+// "Await it" is no help where an `await` would not wait for the call.
+
+const CALLBACK = "async (value) => { await tx.send({ topic: 't', messages: [{ value }] }); }";
+const LOOP = 'Use a `for...of` loop instead, and await each call before committing.';
+
+it.each([
+  [`await values.map(${CALLBACK});`, LOOP],
+  [`values.forEach(${CALLBACK});`, LOOP],
+  [`const send = ${CALLBACK}; await values.flatMap(send);`, LOOP],
+  [`await setTimeout(${CALLBACK}, 0);`, 'Move the call out of the callback, and await it.'],
+  [`const send = ${CALLBACK}; send(values[0]);`, 'Await it before committing.'],
+])('says how to wait for `%s`', (statement, help) => {
+  const code = `import { Kafka } from 'kafkajs';
+    const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 't' });
+    export async function publish(values) {
+      const tx = await producer.transaction();
+      ${statement}
+      await tx.commit();
+    }`;
+  const reports = lint(code, 'program.js', 'recommended').filter(({ rule }) => rule.includes('floating'));
+
+  expect(reports.map(({ message }) => message.slice(-help.length))).toEqual([help]);
+});
+
+it.each([
+  ['lines.forEach((line) => producer.send(line));', '', false],
+  ['const futures = lines.map((line) => producer.send(line));', '', false],
+  ['for (const line of lines) line && producer.send(line);', '', false],
+  ['lines.forEach((line) => producer.send(line));', 'await ', true],
+  ['lines.forEach(async (line) => producer.send(await parse(line)));', '', true],
+  ['lines.forEach((line) => producer.send(line).then(count));', '', true],
+])("with the Java client's API, judges `%s` before `%scommitTransaction()`", (sends, wait, isReported) => {
+  const code = `export async function load(producer, lines) {
+    ${wait}producer.initTransactions();
+    ${wait}producer.beginTransaction();
+    ${sends}
+    ${wait}producer.commitTransaction();
+  }`;
+
+  expect(lint(code, 'program.js').some(({ rule }) => rule === 'no-floating-transaction-call')).toBe(
+    isReported,
+  );
+});
+
+it('tells a disposer, whose abort is awaited already, to become asynchronous', () => {
+  const program = (using: string, dispose: string): string => `import type { Producer } from 'kafkajs';
+    export async function publish(producer: Producer, record) {
+      const transaction = await producer.transaction();
+      ${using} guard = { async [Symbol.${dispose}]() { if (transaction.isActive()) await transaction.abort(); } };
+      await transaction.send(record);
+      await transaction.commit();
+    }`;
+  const floating = (code: string): string[] =>
+    lint(code, 'program.ts').flatMap(({ rule, message }) =>
+      rule === 'no-floating-transaction-call' ? message : [],
+    );
+
+  expect(floating(program('using', 'dispose'))).toEqual([
+    'This drops the promise from `abort()` (line 4), so the code continues even if it fails. Use `Symbol.asyncDispose` and `await using`.',
+  ]);
+  expect(floating(program('await using', 'asyncDispose'))).toEqual([]);
 });

@@ -1,6 +1,9 @@
-import { RuleTester } from '../../harness/rule-tester.js';
+import { expect, it } from 'vitest';
 import { noFutileRetry } from '../../../src/rules/no-futile-retry.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { begunPublisher } from '../../harness/programs/kafkajs.js';
+import { messagesFrom } from '../../harness/reports.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const ruleTester = new RuleTester();
 
@@ -368,4 +371,12 @@ export class Orders {
       ],
     },
   ],
+});
+
+it('does not advise repeating a transaction whose commit has failed', () => {
+  const body = 'await tx.commit().catch(() => tx.commit());';
+
+  expect(messagesFrom('no-futile-retry', kafkajs(begunPublisher(body)))).toEqual([
+    'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 1). Never resend after a failed commit. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+  ]);
 });

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../../harness/lint.js';
-import { RuleTester } from '../../harness/rule-tester.js';
 import { noTransactionalSendRetry } from '../../../src/rules/no-transactional-send-retry.js';
-import { supervised } from '../../harness/fix-preludes.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { supervised } from '../../harness/fix-preludes.js';
+import { lint, messagesOf } from '../../harness/lint.js';
+import { begunPublisher } from '../../harness/programs/kafkajs.js';
+import { messagesFrom } from '../../harness/reports.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const ruleTester = new RuleTester();
 
@@ -517,5 +519,31 @@ export async function publish(messages, offsets) {
     ],
   ])('allows a program that %s', (_, code) => {
     expect(reportsOf(code)).toEqual([]);
+  });
+});
+
+describe('the example error of a resend', () => {
+  it('is the timeout of a flush, if `produce()` can also throw into the retry', () => {
+    const code = rdkafka(`const flush = promisify(producer.flush.bind(producer));
+      export async function publish(value) { await begin();
+        for (let attempt = 1; ; attempt++) {
+          try { producer.produce('orders', null, value); await flush(1000); break; } catch { if (attempt === 3) process.exit(1); }
+        }
+        await commit();
+      }`);
+
+    expect(messagesFrom('no-transactional-send-retry', code)).toEqual([
+      'This produces the same records again after `flush()` (line 4) has timed out. They are still queued, so the transaction can commit them twice. After a timeout, repeat only the flush, and abort if it keeps failing.',
+    ]);
+  });
+
+  it('is a timeout that has no type, rather than another error that has one', () => {
+    const isRetried =
+      "error.cause?.name === 'KafkaJSRequestTimeoutError' || error.cause?.type === 'NOT_ENOUGH_REPLICAS'";
+    const body = `await tx.send(record).catch((error) => (${isRetried} ? tx.send(record) : process.exit(1))); await tx.commit();`;
+
+    expect(messagesFrom('no-transactional-send-retry', kafkajs(begunPublisher(body)))).toEqual([
+      'This resends the records of `send()` (line 1) in the same transaction after a producer-retriable error such as a timeout, which can duplicate them. Rethrow instead of resending. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+    ]);
   });
 });

@@ -1,7 +1,10 @@
-import { RuleTester } from '../../harness/rule-tester.js';
+import { expect, it } from 'vitest';
 import { requireApplicationRecoverablePath } from '../../../src/rules/require-application-recoverable-path.js';
-import { supervised } from '../../harness/fix-preludes.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { supervised } from '../../harness/fix-preludes.js';
+import { messagesOf } from '../../harness/lint.js';
+import { messagesFrom } from '../../harness/reports.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const ruleTester = new RuleTester();
 
@@ -488,4 +491,52 @@ export class Orders {
       ],
     },
   ],
+});
+
+const END_RUN = 'End the whole run without marking its records as sent';
+
+it.each([
+  ['setInterval(() => flush().catch((error) => console.error(error)), 1000);', END_RUN],
+  ['setTimeout(() => { void flush().catch(console.error); }, 1000);', END_RUN],
+  ['setInterval(async () => { try { await flush(); } catch {} }, 1000);', END_RUN],
+  ['function log(error) { console.error(error); } export function kick() { flush().catch(log); }', END_RUN],
+  [
+    'const tick = () => flush().catch(() => {}); setInterval(() => tick().catch(() => process.exit(1)), 1000);',
+    'Rethrow the error',
+  ],
+  ['export const tick = () => flush().catch(console.error);', 'Rethrow the error'],
+])('the handler in `%s` is told: %s', (caller, action) => {
+  const code = kafkajs(
+    `async function flush() { const tx = await producer.transaction(); await tx.commit(); } ${caller}`,
+  );
+
+  expect(messagesFrom('require-application-recoverable-path', code)).toEqual([
+    expect.stringContaining(
+      `${action}. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.`,
+    ),
+  ]);
+});
+
+const said = (code: string): unknown[] =>
+  messagesOf(code, 'program.js').map(({ messageId, message }) => [messageId, message]);
+const idsOf = (code: string): unknown[] => messagesOf(code, 'program.js').map(({ messageId }) => messageId);
+
+const HEAD = `import { Kafka } from 'kafkajs'; import express from 'express'; const kafka = new Kafka({}); const consumer = kafka.consumer({ groupId: 'g' });
+const create = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 }); let producer = create(); await producer.connect();`;
+const RECREATE = 'await producer.disconnect(); producer = create(); await producer.connect();';
+
+it('names the abort whose failure skips the replacement of a producer', () => {
+  const route = (abort: string): string => `${HEAD}
+const serial = mutex();
+express().post('/', serial, async (request) => {
+  const tx = await producer.transaction();
+  try { await tx.send(request.body); } catch (error) { ${abort}; ${RECREATE} throw error; }
+  await tx.commit().catch(() => process.exit(1));
+});`;
+
+  expect(said(route('await tx.abort()'))).toContainEqual([
+    'failedAbort',
+    'The next call gets this unusable producer if `send()` (line 6) fails and the abort on line 6 fails too. Catch the error of the abort, so that the recovery after it runs.',
+  ]);
+  expect(idsOf(route('await tx.abort().catch(console.error)'))).not.toContain('failedAbort');
 });

@@ -1,6 +1,9 @@
-import { RuleTester } from '../../harness/rule-tester.js';
+import { describe, expect, it } from 'vitest';
 import { requireTransactionEnd } from '../../../src/rules/require-transaction-end.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { begunPublisher } from '../../harness/programs/kafkajs.js';
+import { messagesFrom } from '../../harness/reports.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const ruleTester = new RuleTester();
 
@@ -455,4 +458,72 @@ export async function publish(order) {
       ],
     },
   ],
+});
+
+describe('a transaction that stays open', () => {
+  const said = (code: string): string[] => messagesFrom('require-transaction-end', code);
+  const ABORT = 'Abort it after the error, because it may have only some of its records.';
+  const AFTER_ERROR = 'After an error, this transaction is still open when the function returns on line 1.';
+
+  it('may be committed if nothing has failed', () => {
+    expect(said(kafkajs(begunPublisher('if (!record) return; await tx.commit();')))).toEqual([
+      'This transaction is still open when the function returns on line 1. Commit it before returning, or abort it if you mean to discard its records.',
+    ]);
+  });
+
+  it.each([
+    [
+      'in its handler',
+      'try { await tx.send(record); } catch (error) { return { error }; } await tx.commit();',
+    ],
+    [
+      'that a path without an error reaches too',
+      'let failure; try { if (record) await tx.send(record); } catch (error) { failure = error; } return { failure };',
+    ],
+  ])('must be aborted after a failed send, at a return %s', (_, body) => {
+    expect(said(kafkajs(begunPublisher(body)))).toEqual([
+      `${AFTER_ERROR} ${ABORT} After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.`,
+    ]);
+  });
+
+  it('may be committed before the next one begins if nothing has failed', () => {
+    const body = 'await tx.send(record).catch(() => process.exit(1)); await producer.transaction();';
+
+    expect(said(kafkajs(begunPublisher(body)))[0]).toBe(
+      'This transaction is still open when the next one begins on line 1. Commit it first, or abort it if you mean to discard its records.',
+    );
+  });
+
+  it("needs no new producer after an error of the application's own", () => {
+    const body = 'try { await enrich(record); } catch (error) { return { error }; } await tx.commit();';
+
+    expect(said(kafkajs(begunPublisher(body)))).toEqual([`${AFTER_ERROR} ${ABORT}`]);
+  });
+
+  it('must be aborted before the next one begins', () => {
+    const code = kafkajs(`export async function publish(records, failures) { for (const record of records) {
+      const tx = await producer.transaction();
+      try { await tx.send(record); } catch (error) { failures.push(error); continue; }
+      await tx.commit();
+    } }`);
+
+    expect(said(code)).toEqual([
+      'After an error, this transaction is still open when the next one begins on line 2. Abort it after the error, because it may have only some of its records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+    ]);
+  });
+});
+
+it.each([
+  [
+    'await tx.send(record); await tx.commit();',
+    'an error ends the script. Abort it before the error propagates.',
+  ],
+  [
+    'if (process.argv[2]) await tx.commit();',
+    'the script ends. Commit it first, or abort it if you mean to discard its records.',
+  ],
+])('a script that runs `%s` is not called a function', (code, end) => {
+  expect(
+    messagesFrom('require-transaction-end', kafkajs(`const tx = await producer.transaction(); ${code}`)),
+  ).toEqual([`This transaction is still open when ${end}`]);
 });

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
 import { validOperationOrder } from '../../../src/rules/valid-operation-order.js';
-import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../harness/linted-project.js';
-import { RuleTester } from '../../harness/rule-tester.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../harness/linted-project.js';
+import { begunPublisher } from '../../harness/programs/kafkajs.js';
+import { messagesFrom } from '../../harness/reports.js';
+import { RuleTester } from '../../harness/rule-tester.js';
 
 const CREATE = {
   kafkajs: NEW_PRODUCER,
@@ -256,4 +258,12 @@ new RuleTester().run('valid-operation-order on one of several paths', validOpera
       ],
     },
   ],
+});
+
+it('does not advise moving a commit before the abort that precedes it', () => {
+  expect(
+    messagesFrom('valid-operation-order', kafkajs(begunPublisher('await tx.abort(); await tx.commit();'))),
+  ).toEqual([
+    '`commit()` is called on a transaction that ended on line 1. End the transaction only once: return or throw after its first commit or abort.',
+  ]);
 });

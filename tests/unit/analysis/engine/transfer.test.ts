@@ -1,4 +1,4 @@
-/* Ordinary JavaScript whose values decide a report. certain-values.test.ts generates more of it. */
+/* Ordinary JavaScript whose values decide a report. transfer-certain-values.test.ts generates more. */
 import { expect, it } from 'vitest';
 import { rulesIn } from '../../../harness/lint.js';
 import { ABORT, KAFKAJS, transaction } from '../../../harness/twins.js';

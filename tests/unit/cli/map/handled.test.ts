@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { mapOf } from '../../../harness/map/map-of.js';
+import { lintedAndMapped, mapOf } from '../../../harness/map/map-of.js';
 
 /** The verdict on an abortable error of `send`, for a handler inside the given loop. */
 function verdictOf(
@@ -88,4 +88,25 @@ it('follows a handler that names a transaction which is out of scope', () => {
     verdict: 'wrong',
     handling: [{ ways: [[{ kind: 'replaced' }, { kind: 'left-open' }]] }],
   });
+});
+
+it('shows that a client is closed after an error of its producer', () => {
+  const { map } = lintedAndMapped(
+    `import type { ClientKafka } from '@nestjs/microservices';
+    export async function relay(client: ClientKafka) {
+      try {
+        const transaction = await (await client.connect()).transaction();
+        await transaction.commit();
+      } catch {
+        await client.close();
+      }
+    }`,
+    'relay.ts',
+  );
+  const steps = map.tables
+    .flatMap(({ operations }) => operations)
+    .flatMap(({ cells }) => cells.flatMap(({ rows }) => rows.flatMap(({ ways }) => ways.flat())));
+
+  expect(map.complete).toBe(true);
+  expect(new Set(steps.map(({ kind }) => kind))).toEqual(new Set(['closes', 'swallowed']));
 });

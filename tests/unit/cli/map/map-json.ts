@@ -5,7 +5,10 @@ import { expect } from 'vitest';
 import type { HandlingMap } from '../../../../src/cli/map/handling-map.js';
 import { invoked } from '../../../harness/invoked.js';
 
-const schema = readFileSync(path.join(import.meta.dirname, '../../../../docs/handling-map.schema.json'), 'utf8');
+const schema = readFileSync(
+  path.join(import.meta.dirname, '../../../../docs/handling-map.schema.json'),
+  'utf8',
+);
 const validate = new Ajv2020({ allErrors: true, strictTypes: false }).compile(JSON.parse(schema) as object);
 
 interface MapJson {

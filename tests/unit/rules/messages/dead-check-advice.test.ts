@@ -1,6 +1,8 @@
-import { expect, it } from 'vitest';
-import { lint } from '../../../harness/lint.js';
+import { describe, expect, it } from 'vitest';
 import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.js';
+import { lint } from '../../../harness/lint.js';
+import { begunPublisher } from '../../../harness/programs/kafkajs.js';
+import { messagesFrom } from '../../../harness/reports.js';
 
 const around = (operation: string, check: string): string => `
 export async function run(messages) {
@@ -66,4 +68,34 @@ it.each([
   ).toEqual([
     "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove this comparison: the same condition already covers 'INVALID_PRODUCER_EPOCH'.",
   ]);
+});
+
+describe('a check that is never true', () => {
+  const checking = (operation: string, check: string): string =>
+    begunPublisher(
+      `try { await tx.${operation}; } catch (error) { if (${check}) console.warn(error); throw error; }`,
+    );
+  const EPOCH = "'INVALID_PRODUCER_EPOCH'";
+  const CONFLUENT = '@confluentinc/kafka-javascript does not set';
+
+  it.each([
+    [
+      kafkajs(checking('commit()', `error.cause?.type === ${EPOCH}`)),
+      `kafkajs never sets \`cause.type\` to ${EPOCH} here. This error is not wrapped: check \`type\` of the error itself.`,
+    ],
+    [
+      confluent(checking('commit()', 'error.retriable')),
+      `${CONFLUENT} \`retriable\` here. Check \`code\` for \`KafkaJS.ErrorCodes.ERR__TIMED_OUT\`.`,
+    ],
+    [
+      confluent(checking('commit()', 'error.fatal')),
+      `${CONFLUENT} \`fatal\` here. Check \`code\` for \`KafkaJS.ErrorCodes.ERR__FENCED\`. Treat unknown errors as fatal too.`,
+    ],
+    [
+      confluent(checking('send(record)', 'error.abortable')),
+      `${CONFLUENT} \`abortable\` here. Abort after every error before the commit, without this check.`,
+    ],
+  ])('is given one that works: case %#', (code, message) => {
+    expect(messagesFrom('no-dead-error-check', code)).toEqual([message]);
+  });
 });

@@ -2,42 +2,6 @@ import { describe, expect, it } from 'vitest';
 import plugin from '../../../../src/index.js';
 import { TestProject } from '../../../harness/linted-project.js';
 import { KAFKAJS, transaction } from '../../../harness/twins.js';
-import { lint } from '../../../harness/lint.js';
-
-describe('a retry after a commit that has timed out', () => {
-  const retrying = (handler: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
-const make = () => new KafkaJS.Kafka({}).producer({ kafkaJS: { transactionalId: 'orders' } });
-let producer = make();
-export async function publish(record) {
-  for (let left = 2; ; left--) {
-    const tx = await producer.transaction();
-    await tx.send(record).catch(() => process.exit(1));
-    try { return await tx.commit(); }
-    catch (error) { if (left === 0 || error.code !== KafkaJS.ErrorCodes.ERR__TIMED_OUT) throw error; ${handler} }
-  }
-}`;
-  const CAUSE =
-    'the commit on line 8 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT. Repeat the transaction only if it failed before the commit. If the commit fails, rethrow its error.';
-  const replaysIn = (code: string): string[] =>
-    lint(code, 'program.js').flatMap(({ rule, message }) =>
-      rule === 'no-replay-after-commit' ? message : [],
-    );
-
-  it.each(['', 'await tx.abort().catch(console.error);'])(
-    'is refused by the same producer after `%s`',
-    (handler) => {
-      expect(replaysIn(retrying(handler))).toEqual([
-        `This producer refuses the retry, and a new one can duplicate records: ${CAUSE}`,
-      ]);
-    },
-  );
-
-  it('duplicates records with a new producer', () => {
-    expect(
-      replaysIn(retrying('await producer.disconnect(); producer = make(); await producer.connect();')),
-    ).toEqual([`This can duplicate records: ${CAUSE}`]);
-  });
-});
 
 describe('the warning about a producer that is kept', () => {
   const publisher = `${KAFKAJS}\nconst producer = make();\nexport async function publish(messages) { ${transaction()} }`;

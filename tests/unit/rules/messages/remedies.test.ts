@@ -1,8 +1,10 @@
-/* The first messages say all that there is to do, so that following them brings no second round. */
+/* A message asks for all that there is to do, and for nothing harmful. */
 import { describe, expect, it } from 'vitest';
+import { askingFor } from '../../../../src/rules/messages/remedies.js';
+import { isHarmful } from '../../../harness/harmful-advice.js';
 import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
 import { lint } from '../../../harness/lint.js';
+import { project } from '../../../harness/temporary-project.js';
 
 const messagesOf = (code: string): string[] => lint(code, 'app.js', 'all').map(({ message }) => message);
 
@@ -150,5 +152,20 @@ export async function announce(line) {
 
     expect(out).toContain(`${name} documents \`enable.idempotence: true\` as required for transactions.`);
     expect(out).toContain(`Checked 1 transaction in 1 of 1 source file, with ${name}.`);
+  },
+);
+
+it.each([
+  ['commit', 'send', true],
+  ['commit', 'sendOffsets', true],
+  ['commit', 'application', false],
+  ['commit', 'commit', false],
+  ['resend', 'commit', true],
+  ['resend', 'send', false],
+  ['recreate', 'commit', false],
+] as const)(
+  'the test of the labelled programs judges the remedy %s after a failed %s',
+  (remedy, failure, expected) => {
+    expect(isHarmful(askingFor(remedy, 'Any wording.'), [failure])).toBe(expected);
   },
 );

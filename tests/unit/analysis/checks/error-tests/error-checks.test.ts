@@ -29,18 +29,3 @@ itTellsApart(
     ),
   ),
 );
-
-// knownFalse: a wrapper that only sets a context cannot fail, but its name is that of one that can.
-itTellsApart('require-transaction-end', [
-  twins(
-    'a lock that may fail before the transaction ends',
-    (wrapper) => `${SET_UP}
-      export async function run() {
-        const tx = await producer.transaction(); ${HERE}
-        return ${wrapper}('orders', async () => { await tx.commit(); });
-      }`,
-    'withLock',
-    'runWithTransaction',
-    'correct',
-  ),
-]);

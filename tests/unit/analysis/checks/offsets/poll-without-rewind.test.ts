@@ -1,6 +1,7 @@
-/* KIP-1050's own example, a loop that polls, sends, sends offsets and commits, with one slip at a time. */
+/* Most programs are KIP-1050's own poll loop, with one mistake at a time. */
 import { describe, expect, it } from 'vitest';
 import { lint, rulesIn } from '../../../../harness/lint.js';
+import { ABORTABLE } from '../../../../harness/programs/java-api.js';
 
 const SEEK = 'for (const part of batch.partitions()) reader.seek(part, batch.records(part)[0].offset);';
 
@@ -162,4 +163,38 @@ describe('a loop that a received controller ends', () => {
   it('is reported without the abort', () => {
     expect(rulesIn(ended('process.exitCode = 1;'))).toContain('no-defunct-producer-reuse');
   });
+});
+
+// knownMiss: it cannot be told whether an unknown `poll()` replaces the aborted records, or adds to them.
+it("accepts KIP-1050's poll loop only with a rewind", () => {
+  const loop = (rewind: string): string => `export async function copy(consumer, producer) {
+  while (true) {
+    const records = await consumer.poll(500);
+    try {
+      await producer.beginTransaction();
+      for (const record of records) await producer.send(transformed(record));
+      await producer.sendOffsetsToTransaction(nextOffsets(records), consumer.groupMetadata());
+      await producer.commitTransaction();
+    } catch (error) {
+      if (!(error instanceof ${ABORTABLE})) throw error;
+      await producer.abortTransaction();
+      ${rewind}
+    }
+  }
+}`;
+
+  expect(lint(loop(''), 'copy.js')).toMatchObject([{ rule: 'require-rewind-after-abort' }]);
+  expect(lint(`import { reset } from '@acme/kafka';\n${loop('await reset(consumer);')}`, 'copy.js')).toEqual(
+    [],
+  );
+  const keepingBatch = loop('pending = records;')
+    .replace('while (true) {', 'let pending; while (true) {')
+    .replace('await consumer.poll(500);', 'pending ?? (await consumer.poll(500)); pending = undefined;');
+  expect(lint(keepingBatch, 'copy.js')).toEqual([]);
+  expect(
+    lint(
+      loop('for (const [at, offset] of await consumer.committed()) consumer.seek(at, offset);'),
+      'copy.js',
+    ),
+  ).toEqual([]);
 });

@@ -1,43 +1,7 @@
-/* Code that also serves callers which the analysis of its file does not see. */
 import { describe, expect, it } from 'vitest';
 import { TestProject } from '../../../../harness/linted-project.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
-
-itTellsApart(
-  'valid-transactional-producer',
-  [
-    twins(
-      'a subclass that drops its settings, unlike one without a constructor',
-      (constructor) => `import Kafka from 'node-rdkafka';
-export class Beacon extends Kafka.Producer {
-  ${HERE} ${constructor}
-  start(done) { this.initTransactions(5000, (error) => (error ? done(error) : this.beginTransaction(done))); }
-}`,
-      'constructor() { super({}); }',
-      '',
-    ),
-  ],
-  ['require-transaction-end'],
-);
-
-it.each([
-  ['callback(faults.make(503))', []],
-  ['callback()', ['require-application-recoverable-path']],
-])('judges a handler that ends with `%s`', (answer, reports) => {
-  const project = new TestProject({
-    'faults.js':
-      'export const faults = { make(status) { const e = new Error(); e.status = status; return e; } };',
-    'app.js': `${KAFKAJS}
-import { faults } from './faults.js';
-const producer = make();
-await producer.connect();
-export async function write(messages, callback) {
-  try { ${transaction()} callback(null); } catch (error) { console.error(error); ${answer}; }
-}`,
-  });
-
-  expect(project.lint('app.js')).toEqual(reports);
-});
+import { rulesWithSharedProducer } from '../../../../harness/reports.js';
+import { ABORT, KAFKAJS, transaction } from '../../../../harness/twins.js';
 
 describe.each(['./describe.js', './app.js'])('a formatter of errors in %s', (home) => {
   function reportsOn(test: string): string[] {
@@ -74,4 +38,34 @@ export async function publish(messages) {
       expect(reportsOn(test)).toEqual(['no-dead-error-check']);
     },
   );
+});
+
+describe('callers that the analysis has not seen', () => {
+  it.each([
+    ['', ['no-dead-error-check']],
+    ['export const load = (query) => logged(query);', []],
+  ])('may bring other errors to a helper: %s', (other, rules) => {
+    const code = `async function logged(call) {
+      try { return await call(); } catch (error) { if (error.code === 'ER_LOCK_DEADLOCK') console.warn(error); throw error; }
+    }
+    export const publish = (messages) => logged(async () => { ${transaction()} });
+    ${other}`;
+
+    expect(rulesWithSharedProducer(code)).toEqual(rules);
+  });
+
+  it.each([
+    ['tick', false],
+    ['publish', true],
+  ])('may need the error that a failed abort replaces: %s', (method, isReported) => {
+    const project = new TestProject({
+      'publisher.js': `${KAFKAJS} export class Publisher {
+        async publish(messages) { const producer = make(); await producer.connect(); ${transaction().replace(ABORT, 'await tx.abort();')} }
+        async tick() { try { await this.publish([]); } catch { process.exitCode = 1; } }
+      }`,
+      'main.js': `import { Publisher } from './publisher.js'; await new Publisher().${method}([]);`,
+    });
+
+    expect(project.lint('publisher.js').includes('no-unguarded-abort')).toBe(isReported);
+  });
 });

@@ -1,18 +1,11 @@
-/* The third mistake in a function that owns the recovery, and errors that only end in a log line. */
-import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { expect, it } from 'vitest';
+import { lint } from '../../../../harness/lint.js';
+import { RENEWABLE_PRODUCER, returningInTry } from '../../../../harness/programs/kafkajs.js';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
 
 const RULE = 'require-application-recoverable-path';
 
-const PRELUDE = `${KAFKAJS}
-let producer = make();
-await producer.connect();
-async function renew() { await producer.disconnect(); producer = make(); await producer.connect(); }
-async function write(messages) { ${transaction()} }`;
-
-const inOneTry = (handler: string) => `${PRELUDE}
+const inOneTry = (handler: string) => `${RENEWABLE_PRODUCER}
 export async function publish(messages) {
   let tx;
   try {
@@ -26,7 +19,7 @@ export async function publish(messages) {
 
 const ABORT = 'await tx.abort().catch(console.warn);';
 
-const commitAfterTry = (end: string, commit: string) => `${PRELUDE}
+const commitAfterTry = (end: string, commit: string) => `${RENEWABLE_PRODUCER}
 export async function publish(messages) {
   const tx = await producer.transaction();
   try {
@@ -39,16 +32,7 @@ export async function publish(messages) {
   ${commit} ${HERE}
 }`;
 
-const returning = (handler: string) => (call: string) => `${PRELUDE}
-export async function publish(messages) {
-  try {
-    return ${call}; ${HERE}
-  } catch (error) {
-    ${handler}
-  }
-}`;
-
-const counting = (handler: string) => `${PRELUDE}
+const counting = (handler: string) => `${RENEWABLE_PRODUCER}
 let epoch = 0, current = 0;
 export async function publish(messages) {
   if (current !== epoch) { await renew(); current = epoch; }
@@ -59,7 +43,7 @@ export async function publish(messages) {
   }
 }`;
 
-const importing = (after: string) => `${PRELUDE}
+const importing = (after: string) => `${RENEWABLE_PRODUCER}
 export async function importAll(rows) {
   for (const row of rows) {
     let failure;
@@ -69,7 +53,7 @@ export async function importAll(rows) {
   }
 }`;
 
-const retrying = (handler: string) => `${PRELUDE}
+const retrying = (handler: string) => `${RENEWABLE_PRODUCER}
 export async function publish(messages) {
   for (let attempt = 1; ; attempt++) {
     let tx;
@@ -107,19 +91,19 @@ itTellsApart(RULE, [
   ),
   twins(
     'a missing await before a replacement',
-    returning('await renew(); throw error;'),
+    returningInTry('await renew(); throw error;'),
     'write(messages)',
     'await write(messages)',
   ),
   twins(
     'a missing await before an exit',
-    returning('process.exit(1);'),
+    returningInTry('process.exit(1);'),
     'write(messages).then(() => true)',
     'write(messages).catch(() => process.exit(1))',
   ),
   twins(
     'a missing await only if the handler recovers',
-    (handler) => returning(handler)('write(messages)'),
+    (handler) => returningInTry(handler)('write(messages)'),
     'await renew(); throw error;',
     'console.error(error); throw error;',
   ),
@@ -150,66 +134,4 @@ it('names both paths', () => {
   expect(lint(code, 'a.js').map(({ message }) => message)).toEqual([
     `The producer is replaced after a failed commit (line ${lineOf('tx.commit')}), but kept after an unknown error from \`send()\` (line ${lineOf('tx.send')}), which leaves it unusable too. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.`,
   ]);
-});
-
-it('suggests the missing await, and does not apply it', () => {
-  const code = returning('await renew(); throw error;')('write(messages)');
-  const [report] = messagesOf(code, 'a.js');
-  const start = code.indexOf('return write') + 'return '.length;
-
-  expect(report?.message).toMatch(
-    /^This promise is returned without `await`, so errors from `commit\(\)` \(line \d+\) bypass the recovery in the `catch` on line \d+\. Use `return await`\.$/,
-  );
-  expect(report?.fix).toBeUndefined();
-  expect(report?.suggestions).toMatchObject([
-    {
-      desc: 'Add `await`. Check that nothing resends after a failed commit. Check that your recovery suits the new errors, also during other calls.',
-      fix: { range: [start, start], text: 'await ' },
-    },
-  ]);
-});
-
-it('suggests no await if the catch passes the records on, which could send them twice', () => {
-  const code = returning('await renew(); return globalThis.requeue(messages);')('write(messages)');
-  const reports = messagesOf(code, 'a.js');
-
-  expect(reports.map(({ messageId }) => messageId)).toEqual(['unawaited']);
-  expect(reports[0]?.suggestions).toBeUndefined();
-});
-
-describe('an error callback that another file supplies', () => {
-  const clock = (handler: string) => `${PRELUDE}
-export class Clock {
-  constructor({ onError }) { this.onError = onError; }
-  start() { setInterval(() => write([{ value: 'tick' }]).catch(${handler}), 3_600_000); }
-}
-export function startClock(onError) {
-  setInterval(async () => { try { await write([{ value: 'tick' }]); } catch (error) { onError(error); } }, 3_600_000);
-}
-export class Base {
-  start() { setInterval(() => write([{ value: 'tick' }]).catch((error) => this.failed(error)), 3_600_000); }
-  failed(error) { process.exit(1); }
-}`;
-  const reportsFor = (main: string, handler = '(error) => this.onError(error)') => {
-    const project = new TestProject({
-      'package.json': '{ "dependencies": { "kafkajs": "2" } }',
-      'clock.js': clock(handler),
-      'main.js': `import { Base, Clock, startClock } from './clock.js';\n${main}`,
-    });
-    return [...project.lint('clock.js'), ...project.lint('main.js')];
-  };
-
-  it.each([
-    (action: string) => `new Clock({ onError(error) { ${action} } }).start();`,
-    (action: string) => `startClock((error) => { ${action} });`,
-    (action: string) => `class Quiet extends Base { failed(error) { ${action} } } new Quiet().start();`,
-  ])('is reported if it only logs (%#)', (main) => {
-    expect(reportsFor(main('console.error(error);'))).toEqual([RULE]);
-    expect(reportsFor(main('process.exit(1);'))).toEqual([]);
-  });
-
-  it('may be a logger itself', () => {
-    expect(reportsFor('new Clock({ onError: console.error }).start();', 'this.onError')).toEqual([RULE]);
-    expect(reportsFor('new Clock({ onError: globalThis.onError }).start();', 'this.onError')).toEqual([]);
-  });
 });

@@ -1,9 +1,6 @@
-/*
- * The advice of a message must lead to a correct program: it depends on the cause, and on whether a consumer
- * delivers the records again.
- */
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../../../../harness/lint.js';
+import { messagesOf, rulesIn } from '../../../../harness/lint.js';
+import { KAFKAJS, transaction } from '../../../../harness/twins.js';
 
 const said = (code: string): unknown[] =>
   messagesOf(code, 'program.js').map(({ messageId, message }) => [messageId, message]);
@@ -86,60 +83,20 @@ describe('a consumer', () => {
   });
 });
 
-it('names the abort whose failure skips the replacement of a producer', () => {
-  const route = (abort: string): string => `${HEAD}
-const serial = mutex();
-express().post('/', serial, async (request) => {
-  const tx = await producer.transaction();
-  try { await tx.send(request.body); } catch (error) { ${abort}; ${RECREATE} throw error; }
-  await tx.commit().catch(() => process.exit(1));
-});`;
+it.each([
+  ['await handle(message, tx);', 'throw error;', true],
+  ['await handle({ message, tx });', 'throw error;', true],
+  ['await handle(message);', 'throw error;', false],
+  ['await handle(message, tx);', 'process.exit(1);', false],
+  ['await handle(message, tx);', 'consumer.seek(position); throw error;', false],
+])("judges a consumer's redelivery after %s and %s", (work, end, isReplay) => {
+  const rules = rulesIn(`${KAFKAJS}
+let producer = make();
+const consumer = kafka.consumer({ groupId: 'g' });
+export const start = (handle) => consumer.run({ autoCommit: false, eachMessage: async ({ message }) => {
+  try { ${transaction(`${work} await tx.sendOffsets(offsets);`)} }
+  catch (error) { producer = make(); await producer.connect(); ${end} }
+} });`);
 
-  expect(said(route('await tx.abort()'))).toContainEqual([
-    'failedAbort',
-    'The next call gets this unusable producer if `send()` (line 6) fails and the abort on line 6 fails too. Catch the error of the abort, so that the recovery after it runs.',
-  ]);
-  expect(idsOf(route('await tx.abort().catch(console.error)'))).not.toContain('failedAbort');
-});
-
-describe('a producer of unknown origin', () => {
-  const WORK =
-    'await producer.beginTransaction(); await producer.send(record); await producer.commitTransaction();';
-  const exported = (body: string): string => `export async function publish(producer, record) { ${body} }`;
-
-  it('whose handler lists errors is told that it ignores unknown ones', () => {
-    const handler = "if (error.name === 'TransactionAbortableException') await producer.abortTransaction();";
-
-    expect(said(exported(`try { ${WORK} } catch (error) { ${handler} }`))).toEqual([
-      [
-        'noDefault',
-        "This handler has no default branch, so it ignores unknown errors from `commitTransaction()` (line 1), which leave the producer unusable. Rethrow every error. Abort only after TransactionAbortableException, a send's timeout or an error of your own. After any other error, or a failed abort, exit the process, or replace the producer in the code that creates it.",
-      ],
-    ]);
-  });
-
-  it('is recognised by a time-out that leads to a second send', () => {
-    const body = (name: string): string => `const tx = await producer.transaction();
-      try { await tx.send(record); } catch (error) { if (error.name !== '${name}') throw error; await tx.send(record); }
-      await tx.commit();`;
-
-    expect(idsOf(exported(body('TimeoutException')))).toContain('handler');
-    expect(idsOf(exported(body('TimeoutError')))).toEqual([]);
-  });
-
-  it('is not taken from a database session whose handler names another exception', () => {
-    expect(
-      said(
-        exported(
-          "try { await producer.commitTransaction(); } catch (error) { if (error.name === 'LockException') console.warn(error); }",
-        ),
-      ),
-    ).toEqual([]);
-  });
-
-  it('loses its error to a status that `finally` returns', () => {
-    expect(idsOf(exported(`let ok = false; try { ${WORK} ok = true; } finally { return { ok }; }`))).toEqual([
-      'swallowed',
-    ]);
-  });
+  expect(rules.includes('no-replay-after-commit')).toBe(isReplay);
 });

@@ -1,7 +1,8 @@
-/* Retries that no loop over attempts shows: an index that steps back, a returned chunk, a shared helper. */
-import { expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { describe, expect, it } from 'vitest';
+import { messagesOf, rulesIn } from '../../../../harness/lint.js';
+import { ABORTABLE, handlingErrorOf, JAVA_IMPORTS } from '../../../../harness/programs/java-api.js';
+import { reportLinesOf } from '../../../../harness/reports.js';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
 
 const RESEND = ['no-transactional-send-retry'];
 const LOST = ['no-commit-after-failed-send'];
@@ -43,44 +44,115 @@ it.each([
   ).toEqual(rules);
 });
 
-it.each([
-  'try { await call(op); } catch (error) { if (RETRIES && left > 1) return resume(op, left - 1); throw error; }',
-  'for (;;) try { return await call(op); } catch (error) { if (!(RETRIES) || --left === 0) throw error; }',
-  'return call(op).catch((error) => { if (RETRIES) return call(op); throw error; });',
-])('reports a shared helper only if it would abort again after an abortable error: %s', (helper) => {
-  const program = (test: string): string => `import Kafka from 'node-rdkafka';
-const producer = new Kafka.Producer({ 'transactional.id': 'a' });
-const call = (op) => new Promise((resolve, reject) => op((error) => (error ? reject(error) : resolve())));
-const classify = (error) => (error.isTxnRequiresAbort ? 'abort' : error.isRetriable ? 'retry' : 'restart');
-async function resume(op, left = 4) { ${helper.replace('RETRIES', `classify(error) ${test}`)} }
-export async function publish(value) {
-  await call((done) => producer.beginTransaction(done));
-  try { producer.produce('t', null, value); await resume((done) => producer.commitTransaction(done)); }
+const resending = (exception: string) => (call: string) => `${JAVA_IMPORTS}
+export async function add(link, record) {
+  await link.producer.beginTransaction();
+  try { await link.producer.send(record); }
   catch (error) {
-    if (classify(error) !== 'abort') process.exit(1);
-    await resume((done) => producer.abortTransaction(done)).catch(() => process.exit(1));
-    throw error;
+    if (!(error instanceof ${exception})) throw error;
+    await ${call};
+    await link.producer.send(record); ${HERE}
   }
+  await link.producer.commitTransaction();
 }`;
 
-  expect.soft(rulesIn(program("!== 'restart'"))).toContain('no-abortable-handling-around-abort');
-  expect.soft(rulesIn(program("=== 'retry'"))).toEqual([]);
+describe('a resend', () => {
+  itTellsApart('no-transactional-send-retry', [
+    twins('after a timeout', resending('TimeoutException'), 'link.pause(50)', 'link.restartTransaction()'),
+    twins(
+      "after a call of the producer's own method",
+      resending('TransactionAbortableException'),
+      'link.markFailed(record)',
+      'link.producer.resetTransaction()',
+    ),
+    twins(
+      'after a timeout and a reset of something else',
+      resending('TimeoutException'),
+      'link.producer.resetBackoff()',
+      'link.producer.reset()',
+    ),
+    twins(
+      'after an abortable error and a reload',
+      resending('TransactionAbortableException'),
+      'null',
+      'link.reload()',
+    ),
+    twins('after an abortable error', resending('TransactionAbortableException'), 'null', 'link.heal()'),
+    twins(
+      'after an abortable error and a wait',
+      resending('TransactionAbortableException'),
+      'link.sleep(200)',
+      'link.heal()',
+    ),
+  ]);
 });
 
-it.each([
-  ['await handle(message, tx);', 'throw error;', true],
-  ['await handle({ message, tx });', 'throw error;', true],
-  ['await handle(message);', 'throw error;', false],
-  ['await handle(message, tx);', 'process.exit(1);', false],
-  ['await handle(message, tx);', 'consumer.seek(position); throw error;', false],
-])("judges a consumer's redelivery after %s and %s", (work, end, isReplay) => {
-  const rules = rulesIn(`${KAFKAJS}
-let producer = make();
-const consumer = kafka.consumer({ groupId: 'g' });
-export const start = (handle) => consumer.run({ autoCommit: false, eachMessage: async ({ message }) => {
-  try { ${transaction(`${work} await tx.sendOffsets(offsets);`)} }
-  catch (error) { producer = make(); await producer.connect(); ${end} }
-} });`);
+describe('an error that a package converts for async.retry', () => {
+  const program = (conversion: string) => `import async from 'async';
+import { internalError, onlyIfQueueFull } from 'toolbox';
+import type { Producer } from 'node-rdkafka';
+export function publish(producer: Producer, value, done) {
+  const send = (next) => { try { producer.produce('t', null, value); } catch (error) { return next(${conversion}); } next(); };
+  // The report belongs on the retry, but the callback of this call is taken for a general helper.
+  producer.beginTransaction((failure) => { ${HERE}
+    if (failure) process.exit(1);
+    async.retry(3, send, (error) => (error ? process.exit(1) : producer.commitTransaction(5000, done)));
+  });
+}`;
+  itTellsApart('no-transactional-send-retry', [
+    twins('a new error with its message', program, 'internalError(error.message)', 'onlyIfQueueFull(error)'),
+  ]);
+});
 
-  expect(rules.includes('no-replay-after-commit')).toBe(isReplay);
+const ABORT_ADVICE =
+  'Abort, and rethrow the error. After a failed abort, and after any error that is not abortable, exit the process, or replace the producer in the code that creates it.';
+const START_AGAIN =
+  "After TransactionAbortableException or a send's timeout, abort and repeat the whole transaction a few times. After any other error, do not resend, but exit the process, or replace the producer in the code that creates it.";
+
+describe('a transaction that must be aborted', () => {
+  it.each([
+    [ABORTABLE, 'a producer-abortable', START_AGAIN],
+    ['TopicAuthorizationException', 'an invalid-configuration', ABORT_ADVICE],
+  ])('gets no resend after %s', (error, category, help) => {
+    expect(reportLinesOf(handlingErrorOf('send', error, 'await producer.send(record);'))).toEqual([
+      `4 no-transactional-send-retry: This sends again after ${category} error such as ${error} from \`send()\` (line 3), although the transaction can no longer be committed. ${help}`,
+    ]);
+  });
+
+  it('is restarted by the autofix', () => {
+    const [report] = messagesOf(
+      handlingErrorOf('send', ABORTABLE, 'await producer.send(record);'),
+      'orders.js',
+    );
+
+    expect(report?.fix?.text).toContain(
+      'await producer.abortTransaction(); await producer.beginTransaction(); await producer.send(record);',
+    );
+  });
+
+  it('gets a suggestion that does not speak of a timeout, if a restart cannot help', () => {
+    const code = handlingErrorOf('send', 'TopicAuthorizationException', 'await producer.send(record);');
+    const [report] = messagesOf(code, 'orders.js');
+
+    expect(report?.fix).toBeUndefined();
+    expect(report?.suggestions?.map(({ desc }) => desc)).toEqual([
+      'Remove the retry, which cannot succeed. The first error will now fail the call.',
+    ]);
+  });
+
+  it('is not told to repeat its commit instead of its send', () => {
+    const resend = 'await producer.send(record); await producer.commitTransaction();';
+
+    expect(reportLinesOf(handlingErrorOf('commit', ABORTABLE, resend))).toEqual([
+      `5 no-transactional-send-retry: This sends again after a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), although the transaction can no longer be committed. ${START_AGAIN}`,
+    ]);
+  });
+
+  it('is not committed again', () => {
+    expect(
+      reportLinesOf(handlingErrorOf('commit', ABORTABLE, 'await producer.commitTransaction();')),
+    ).toEqual([
+      `5 no-futile-retry: This retry cannot succeed: after a producer-abortable error such as ${ABORTABLE} from \`commitTransaction()\` (line 4), the transaction must be aborted. ${ABORT_ADVICE}`,
+    ]);
+  });
 });

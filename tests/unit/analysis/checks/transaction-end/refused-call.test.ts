@@ -1,6 +1,8 @@
-/* A commit that has timed out stays pending until it is called again or the producer is replaced. */
-import { expect, it } from 'vitest';
+/* A commit or an abort that has timed out stays pending until it is repeated or the producer is replaced. */
+import { describe, expect, it } from 'vitest';
+import { confluent, kafkajs } from '../../../../harness/client-preludes.js';
 import { lint } from '../../../../harness/lint.js';
+import { reportLinesOf } from '../../../../harness/reports.js';
 
 const CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
 import cron from 'node-cron';
@@ -66,4 +68,48 @@ it.each([
     }`;
 
   expect(lint(code, 'a.js').filter(({ message }) => message.includes('still pending'))).toHaveLength(count);
+});
+
+describe('an abort that has failed', () => {
+  const discarding = (handler: string): string => `
+await producer.connect();
+async function discard(record) {
+  const tx = await producer.transaction();
+  await tx.send(record).catch(() => process.exit(1));
+  try { await tx.abort(); } catch (error) { ${handler} }
+}`;
+  const ON_TIMEOUT = 'if (error.code !== KafkaJS.ErrorCodes.ERR__TIMED_OUT) process.exit(1);';
+  const LOOP =
+    'export async function dryRun(records) { for (const record of records) await discard(record); }';
+  const HELP =
+    'After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.';
+
+  it('refuses the next begin while it is pending', () => {
+    expect(reportLinesOf(confluent(discarding(ON_TIMEOUT) + LOOP))).toEqual([
+      `4 valid-operation-order: \`transaction()\` is refused after the abort on line 6 has timed out, because that abort is still pending. ${HELP}`,
+    ]);
+  });
+
+  it('refuses the begin of the next call', () => {
+    const job =
+      "import cron from 'node-cron'; cron.schedule('* * * * *', async () => discard(await load()));";
+
+    expect(reportLinesOf(confluent(discarding(ON_TIMEOUT) + job))).toEqual([
+      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and no later transaction can begin. ${HELP} Skip timer ticks during a run.`,
+    ]);
+  });
+
+  it('may be resumed', () => {
+    const resumed = `${ON_TIMEOUT} await tx.abort().catch(() => process.exit(1));`;
+
+    expect(reportLinesOf(confluent(discarding(resumed) + LOOP))).toEqual([]);
+  });
+
+  it('leaves a kafkajs producer unusable after a timeout too', () => {
+    const handler = "if (error.type !== 'REQUEST_TIMED_OUT') process.exit(1);";
+
+    expect(reportLinesOf(kafkajs(discarding(handler) + LOOP))).toEqual([
+      '4 no-defunct-producer-reuse: This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `abort()` (line 6). After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+    ]);
+  });
 });

@@ -1,5 +1,7 @@
-import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
+import { describe, expect, it } from 'vitest';
+import { lint, messagesOf } from '../../../../harness/lint.js';
+import { KAFKAJS_JOB_PRELUDE } from '../../../../harness/programs/kafkajs.js';
+import { numberedMessagesOf } from '../../../../harness/reports.js';
 import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
 
 const RULE = 'no-floating-transaction-call';
@@ -101,4 +103,52 @@ it.each([
   ],
 ])('accepts %s', (_, code) => {
   expect(lint(code, 'program.js').filter(({ message }) => /pending|does not wait/.test(message))).toEqual([]);
+});
+
+describe('a commit that is returned', () => {
+  const CLOSING = [
+    'try { WORK } finally { await producer.disconnect(); }',
+    'const close = () => producer.disconnect(); try { WORK } finally { await close(); }',
+    'await using closer = { [Symbol.asyncDispose]: () => producer.disconnect() }; WORK',
+  ];
+  const job = (closing: string, result: string): string => `${KAFKAJS_JOB_PRELUDE}
+export async function run() {
+  const producer = make();
+  await producer.connect();
+  ${closing.replace('WORK', `const transaction = await producer.transaction(); return ${result};`)}
+}`;
+
+  it.each(CLOSING)('must be awaited before the producer is closed: %s', (closing) => {
+    expect(
+      messagesOf(job(closing, 'transaction.commit()'), 'job.ts').map(({ messageId }) => messageId),
+    ).toContain('beforeClose');
+    expect(numberedMessagesOf(job(closing, 'transaction.commit()'))).toEqual([
+      '7 The promise from `commit()` is still pending when the producer is closed on line 7, so the commit can be lost. Await it before the function returns.',
+    ]);
+    expect(numberedMessagesOf(job(closing, 'await transaction.commit()'))).toEqual([]);
+  });
+
+  it('may close the producer in its own chain', () => {
+    expect(
+      numberedMessagesOf(job('WORK', 'transaction.commit().finally(() => producer.disconnect())')),
+    ).toEqual([]);
+  });
+});
+
+const PRELUDE = `${KAFKAJS}
+const producer = make();
+await producer.connect();`;
+
+describe('the promise of a begin that is used as the transaction', () => {
+  const using = (begin: string): string => `${PRELUDE}
+    const open = async () => producer.transaction();
+    export async function write(record) {
+      const tx = ${begin}; ${HERE}
+      try { await tx.send(record); await tx.commit(); } catch { process.exit(1); }
+    }`;
+
+  itTellsApart('no-floating-transaction-call', [
+    twins('a direct call', using, 'producer.transaction()', 'await producer.transaction()'),
+    twins('a helper', using, 'open()', 'await open()'),
+  ]);
 });

@@ -1,50 +1,9 @@
-/* Mistakes in the set-up of a client that no single path shows. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { lint } from '../../../../harness/lint.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { reportCount } from '../../../../harness/reports.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
 
-const countOf = (rule: string, code: string): number =>
-  lint(code, 'app.ts').filter((report) => report.rule === rule).length;
 const ORDER = 'valid-operation-order';
-const CONFLUENT = "import { KafkaJS } from '@confluentinc/kafka-javascript';";
-const SEND = "await producer.send({ topic: 't', messages: [message] });";
-
-it.each([
-  ['private producer = make();', 1],
-  ['private producer; constructor() { this.producer = make(); }', 1],
-  ['producer = make();', 0],
-  ['protected producer = make();', 0],
-  ['private producer = make(); start() { return this.producer.connect(); }', 0],
-  ['private producer = make(); get client() { return this.producer; }', 0],
-  [
-    'private producer; constructor(life) { const made = make(); life.manage(made); this.producer = made; }',
-    0,
-  ],
-])('reports a producer only if nothing can connect it: %s', (members, count) => {
-  expect(
-    countOf(
-      ORDER,
-      `${KAFKAJS}
-export class Feed { ${members} async add(messages) { ${transaction(undefined, 'this.producer')} } }`,
-    ),
-  ).toBe(count);
-});
-
-it.each([
-  [`if (!message.key) { ${SEND} return; } await producer.transaction(); await producer.commit();`, '', 1],
-  [`if (!isOpen) { await producer.transaction(); isOpen = true; } else { ${SEND} }`, '', 0],
-  [`if (isOn()) await producer.transaction(); ${SEND} await producer.commit();`, '', 0],
-  [SEND, 'for (;;) { await producer.transaction(); await pause(); await producer.commit(); }', 0],
-])("reports a consumer's send only if no transaction can be open: %s %s", (handler, rest, count) => {
-  expect(
-    countOf(
-      ORDER,
-      `${CONFLUENT} const kafka = new KafkaJS.Kafka({}); let isOpen = false;
-const producer = kafka.producer({ 'transactional.id': 'a' }); await producer.connect();
-await kafka.consumer({}).run({ eachMessage: async ({ message }) => { ${handler} } }); ${rest}`,
-    ),
-  ).toBe(count);
-});
 
 it.each([
   ['INIT', 1],
@@ -55,7 +14,7 @@ it.each([
   ['await call(producer.disconnect); await call(producer.connect, {}); INIT', 0],
 ])('reports a loop only if it initialises the same producer again: %s', (start, count) => {
   expect(
-    countOf(
+    reportCount(
       ORDER,
       `import { Producer } from 'node-rdkafka'; import { promisify } from 'node:util';
 const make = () => new Producer({ 'transactional.id': 'a' });
@@ -71,49 +30,12 @@ for (let i = 0; i < rounds; i++) {
 });
 
 it.each([
-  ['', 'sendOffsets', 1],
-  ['autoCommit: false,', 'sendOffsets', 0],
-  ['...options,', 'sendOffsets', 0],
-  ['', 'send', 0],
-])(
-  'reads the auto-commit of a typed kafkajs consumer from run({ %s }), with %s',
-  (options, method, count) => {
-    expect(
-      countOf(
-        'no-consumer-auto-commit',
-        `import type { Consumer, Producer } from 'kafkajs';
-export async function copy(consumer: Consumer, producer: Producer, options) {
-  await consumer.run({ ${options} eachMessage: async (input) => { ${transaction(`await tx.${method}(convert(input));`)} } });
-}`,
-      ),
-    ).toBe(count);
-  },
-);
-
-it.each([
-  ['import Kafka = KafkaJS.Kafka; const source = new Kafka({}).producer(settings);', 1],
-  ['import Sink = KafkaJS.Producer; declare const source: Sink;', 1],
-  ["import * as orm from 'sequelize'; import Kafka = orm.Sequelize; const source = new Kafka();", 0],
-])('follows the alias in %s', (declarations, count) => {
-  expect(
-    countOf(
-      'no-abort-after-commit',
-      `${CONFLUENT} ${declarations}
-export async function end() {
-  const tx = await source.transaction();
-  try { await tx.commit(); } catch (error) { await tx.abort(); throw error; }
-}`,
-    ),
-  ).toBe(count);
-});
-
-it.each([
   'const producers = ids.map(make);',
   'const producers = Array.from({ length }, (_, id) => make(id));',
   'const producers = []; for (const id of ids) producers.push(make(id));',
 ])('accepts one init for each producer of %s', (producers) => {
   expect(
-    countOf(
+    reportCount(
       ORDER,
       `import { Producer } from 'node-rdkafka'; import { promisify } from 'node:util';
 const make = (id) => new Producer({ 'transactional.id': id });
@@ -125,4 +47,81 @@ for (const producer of producers) {
 }`,
     ),
   ).toBe(0);
+});
+
+const RDKAFKA = `import { Producer } from 'node-rdkafka';
+const must = (error) => { if (error) process.exit(1); };
+const producer = new Producer({ 'transactional.id': 't', dr_msg_cb: true });`;
+
+const PRODUCE = "try { producer.produce('t', null, Buffer.from('v')); } catch (e) { must(e); }";
+const WORK = `${PRODUCE} producer.commitTransaction(must);`;
+const BEGIN = `producer.beginTransaction((e) => { must(e); ${WORK} });`;
+
+const initialised = (body: string): string => `producer.initTransactions(99, (e) => { must(e); ${body} });`;
+const connected = (body: string): string => `${RDKAFKA}
+producer.connect({}, (e) => { must(e); ${body} });`;
+
+const EARLY_SEND = connected(
+  initialised(`producer.beginTransaction(must);
+${PRODUCE} ${HERE}`),
+);
+
+const messagesOn = (code: string, rule: string): string[] =>
+  lint(code, 'program.ts').flatMap((report) => (report.rule === rule ? [report.message] : []));
+
+describe('the order of operations', () => {
+  itTellsApart(
+    'valid-operation-order',
+    [["a send that does not wait for the begin's callback", EARLY_SEND, connected(initialised(BEGIN))]],
+    ['require-transaction-end'],
+  );
+
+  itTellsApart('valid-operation-order', [
+    ['a send straight after the connect', connected(`${PRODUCE} ${HERE}`), connected(initialised(BEGIN))],
+    twins(
+      'a ready listener that begins without an init',
+      (body) => `${RDKAFKA}
+producer.on('ready', () => { ${body} }); ${HERE}
+producer.connect();`,
+      BEGIN,
+      initialised(BEGIN),
+    ),
+    twins(
+      'a promise that a ready listener resolves without an init',
+      (body) => `${RDKAFKA}
+await new Promise((resolve) => { producer.once('ready', () => { ${body} }).connect(); });
+${BEGIN} ${HERE}`,
+      'resolve();',
+      initialised('resolve();'),
+    ),
+    twins(
+      'a connect that is not awaited',
+      (wait) => `${KAFKAJS}
+export async function run(messages) {
+  const producer = make();
+  ${wait} producer.connect();
+  ${HERE} ${transaction()}
+}`,
+      '',
+      'await',
+    ),
+    twins(
+      'a private producer on which nothing begins',
+      (modifier) => `import { KafkaJS } from '@confluentinc/kafka-javascript';
+export class Audit {
+  ${modifier} producer = new KafkaJS.Kafka().producer({ 'transactional.id': 't' });
+  add(messages) { return this.producer.send({ topic: 't', messages }); } ${HERE}
+}`,
+      'private',
+      'public',
+    ),
+  ]);
+
+  it('names the callback to wait for', () => {
+    expect(messagesOn(EARLY_SEND, 'valid-operation-order')).toMatchInlineSnapshot(`
+      [
+        "\`produce()\` is called before the transaction has begun. Call it in the callback of \`beginTransaction()\`.",
+      ]
+    `);
+  });
 });

@@ -1,19 +1,10 @@
-/* Recoveries and locks that are not in the handler itself, each beside a similar mistake. */
 import { describe, expect, it } from 'vitest';
 import { lint } from '../../../../harness/lint.js';
+import { SERVICE_PRELUDE } from '../../../../harness/programs/kafkajs.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
 
-const HEAD = `${KAFKAJS}
-import express from 'express';
-import knex from 'knex';
-import Queue from 'bull';
-import { Worker } from 'bullmq';
-import { isError, isString, forward } from 'toolbox';
-let producer = make();
-await producer.connect();`;
-
 describe('overlapping calls', () => {
-  const calling = (code: string) => (piece: string) => `${HEAD}
+  const calling = (code: string) => (piece: string) => `${SERVICE_PRELUDE}
 const db = knex({});
 async function publish(messages) { try { ${HERE} ${transaction()} } catch { process.exit(1); } }
 ${code.replace('PIECE', piece)}`;
@@ -73,107 +64,103 @@ ${code.replace('PIECE', piece)}`;
   ]);
 });
 
-describe('a shared restart', () => {
-  const restarting = (body: string) => (inHandler: string) => `${HEAD}
-let restarting;
-let isUp = false;
-async function replace() { producer = make(); await producer.connect(); isUp = true; }
-async function restart() { ${body} }
-new Worker('q', async ({ data: messages }) => {
-  if (!isUp) await restart();
-  try { ${HERE} ${transaction()} } catch (error) { ${inHandler} throw error; }
+describe('calls of one library before and after the transaction', () => {
+  const around = (method: string) => `${KAFKAJS}
+import express from 'express';
+import { store } from 'database';
+const producer = make();
+await producer.connect();
+express().post('/', async ({ body: messages }) => {
+  await store.${method}('orders');
+  try { ${HERE} ${transaction()} } catch { process.exit(1); }
+  await store.finish('orders');
 });`;
 
-  itTellsApart(
-    'no-defunct-producer-reuse',
-    [
-      'await (restarting ||= replace().finally(() => { restarting = undefined; }));',
-      'if (!restarting) restarting = replace().finally(() => (restarting = null)); return restarting;',
-      'restarting ??= (async () => { try { await replace(); } finally { restarting = null; } })(); await restarting;',
-    ].map((body) => twins(`a handler without ${body}`, restarting(body), '', 'await restart();')),
-  );
+  itTellsApart('no-concurrent-transactions', [twins('a read by id', around, 'findById', 'getLock')]);
 });
 
-describe('a flag', () => {
-  const program = (isStale: string) => `${HEAD}
-let isStale = false;
-export async function publish(messages) {
-  if (isStale) { producer = make(); await producer.connect(); isStale = false; }
-  let tx;
-  try { tx = await producer.transaction(); await tx.send({ topic: 't', messages }); await tx.commit(); }
-  catch (error) { await tx?.abort().catch(console.warn); isStale = ${isStale}; throw error; } ${HERE}
-}`;
-  itTellsApart('no-abort-after-commit', [twins('one that causes no rebuild', program, 'false', 'true')]);
-});
+const PRELUDE = `${KAFKAJS}
+const producer = make();
+await producer.connect();`;
 
-describe('a promise that ends the session', () => {
-  const program = (inHandler: string) => `${HEAD}
-await new Promise((resolve, reject) => {
-  new Worker('q', async ({ data: messages }) => {
-    try { ${HERE} ${transaction()} } catch (error) { ${inHandler} }
-  });
-}).catch(() => process.exit(1));`;
-  itTellsApart('no-defunct-producer-reuse', [
-    twins('one that is not rejected', program, 'throw error;', 'reject(error);'),
+describe('what does not keep transactions apart', () => {
+  const ticking = (before: string): string => `${PRELUDE}
+    let count = 0;
+    const totals = { ticks: 0 };
+    setInterval(async () => {
+      ${before}
+      const messages = [{ value: String(count) }];
+      try { ${HERE} ${transaction()} } catch { process.exit(1); }
+    }, 100);`;
+  const WAIT = 'await store.wait();';
+  const mapped = (before: string, inside: string, after: string): string => `${PRELUDE}
+    export async function copyAll(batches, store) {
+      await Promise.all(batches.map(async (messages) => {
+        ${before}
+        try { ${HERE} ${transaction(`${inside} await tx.send({ topic: 't', messages });`)} } catch { process.exit(1); }
+        ${after}
+      }));
+    }`;
+
+  itTellsApart('no-concurrent-transactions', [
+    twins('a counter', ticking, 'count++;', 'if (++count > 1) return;'),
+    twins(
+      'a counter in a field',
+      ticking,
+      'totals.ticks += 1;',
+      'while (totals.ticks > 0) await null; totals.ticks += 1;',
+    ),
+    twins(
+      'a sequence number',
+      ticking,
+      'const number = ++count; console.info(number);',
+      'const number = ++count; if (number > 1) return;',
+    ),
+    ['a wait in the transaction', mapped('', WAIT, ''), mapped(WAIT, WAIT, '')],
+    ['a wait after the commit', mapped('', '', WAIT), mapped(WAIT, '', WAIT)],
   ]);
 });
 
-describe("a package's function", () => {
-  const program = (call: string) => `${HEAD}
-export async function publish(messages) {
-  try { ${transaction()} } catch (error) { if (${call}) console.error(error); } ${HERE}
-}`;
-  itTellsApart('require-application-recoverable-path', [
-    twins('a type test', program, 'isString(error) || isError(error)', 'forward(error)'),
-  ]);
-});
+const SHARED = `${KAFKAJS} const producer = make(); await producer.connect();`;
 
-describe('a classifier that only an abort uses', () => {
-  const program = (test: string) => `import { promisify } from 'node:util';
-import type { Producer } from 'node-rdkafka';
-function kindOf(error) {
-  if (error.isFatal) return 'fatal';
-  if (error.isTxnRequiresAbort) return 'abortable';
-  return error.isRetriable ? 'retriable' : 'fatal';
-}
-export async function rollBack(producer: Producer) {
-  for (let attempt = 1; ; attempt++) { ${HERE}
-    try { return await promisify(producer.abortTransaction).call(producer, 5000); }
-    catch (error) { if (kindOf(error) ${test} || attempt > 3) process.exit(1); }
-  }
-}`;
-  itTellsApart('no-abortable-handling-around-abort', [
-    twins('a retry of abortable errors', program, "=== 'fatal'", "!== 'retriable'"),
-  ]);
-});
+describe('a promise as a busy flag', () => {
+  const timer = (tick: string): string => `${SHARED}
+    import { readRows } from 'database';
+    const state = { running: null };
+    let running;
+    async function relay() {
+      let messages;
+      try { messages = await readRows(); } catch (error) { console.warn('no rows'); throw error; }
+      try { ${HERE} ${transaction()} } catch { process.exit(1); }
+    }
+    setInterval(() => { ${tick} }, 500);`;
+  const run = (flag: string, method = 'finally'): string =>
+    `relay().catch(console.error).${method}(() => { ${flag} = null; });`;
 
-describe('a callback that is wrapped in once()', () => {
-  const program = (reaction: string) => `import _ from 'lodash';
-import type { Producer } from 'node-rdkafka';
-export function publish(producer: Producer) {
-  producer.beginTransaction((failure) => {
-    if (failure) process.exit(1);
-    producer.commitTransaction(5000, _.once((error) => { if (error) ${reaction}; })); ${HERE}
-  });
-}`;
-  itTellsApart('require-application-recoverable-path', [
-    twins('one that only logs', program, 'console.error(error)', 'process.exit(1)'),
-  ]);
-});
-
-describe('an error that a package converts for async.retry', () => {
-  const program = (conversion: string) => `import async from 'async';
-import { internalError, onlyIfQueueFull } from 'toolbox';
-import type { Producer } from 'node-rdkafka';
-export function publish(producer: Producer, value, done) {
-  const send = (next) => { try { producer.produce('t', null, value); } catch (error) { return next(${conversion}); } next(); };
-  // The report belongs on the retry, but the callback of this call is taken for a general helper.
-  producer.beginTransaction((failure) => { ${HERE}
-    if (failure) process.exit(1);
-    async.retry(3, send, (error) => (error ? process.exit(1) : producer.commitTransaction(5000, done)));
-  });
-}`;
-  itTellsApart('no-transactional-send-retry', [
-    twins('a new error with its message', program, 'internalError(error.message)', 'onlyIfQueueFull(error)'),
+  itTellsApart('no-concurrent-transactions', [
+    twins(
+      'a variable that is not tested',
+      timer,
+      `running = ${run('running')}`,
+      `if (running) return; running = ${run('running')}`,
+    ),
+    twins(
+      '= in the place of ??=',
+      timer,
+      `running = ${run('running', 'then')}`,
+      `running ??= ${run('running', 'then')}`,
+    ),
+    twins(
+      'a promise that may be rejected and is not tested',
+      timer,
+      'running = relay().finally(() => { running = null; });',
+      'running ??= relay().finally(() => { running = null; });',
+    ),
+    twins(
+      'a field that is not tested',
+      timer,
+      `state.running = ${run('state.running')}`,
+      `if (state.running === null) state.running = ${run('state.running')}`,
+    ),
   ]);
 });

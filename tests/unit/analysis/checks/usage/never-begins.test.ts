@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { TestProject } from '../../../../harness/linted-project.js';
+import { reportCount } from '../../../../harness/reports.js';
 import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
 
 const BEGIN = 'await producer.transaction();';
@@ -49,3 +50,27 @@ export const begin = () => (kept ?? context.producer).transaction();`,
     expect(project.lint('copier.js')).toEqual([]);
   },
 );
+
+const ORDER = 'valid-operation-order';
+const CONFLUENT = "import { KafkaJS } from '@confluentinc/kafka-javascript';";
+const SEND_MESSAGE = "await producer.send({ topic: 't', messages: [message] });";
+
+it.each([
+  [
+    `if (!message.key) { ${SEND_MESSAGE} return; } await producer.transaction(); await producer.commit();`,
+    '',
+    1,
+  ],
+  [`if (!isOpen) { await producer.transaction(); isOpen = true; } else { ${SEND_MESSAGE} }`, '', 0],
+  [`if (isOn()) await producer.transaction(); ${SEND_MESSAGE} await producer.commit();`, '', 0],
+  [SEND_MESSAGE, 'for (;;) { await producer.transaction(); await pause(); await producer.commit(); }', 0],
+])("reports a consumer's send only if no transaction can be open: %s %s", (handler, rest, count) => {
+  expect(
+    reportCount(
+      ORDER,
+      `${CONFLUENT} const kafka = new KafkaJS.Kafka({}); let isOpen = false;
+const producer = kafka.producer({ 'transactional.id': 'a' }); await producer.connect();
+await kafka.consumer({}).run({ eachMessage: async ({ message }) => { ${handler} } }); ${rest}`,
+    ),
+  ).toBe(count);
+});

@@ -1,52 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
-
-describe('a method that a transaction does not have', () => {
-  const using = (work: string): string => `${KAFKAJS}
-import { instrument, wrap } from 'tracing';
-const producer = make();
-export async function publish(messages) {
-  ${transaction(work)}
-}`;
-  const SEND = "await tx.send({ topic: 't', messages });";
-
-  itTellsApart('valid-transaction-call', [
-    twins('an invented send', using, `await tx.publish({ topic: 't', messages }); ${HERE}`, SEND),
-    twins('a second begin', using, `await tx.begin(); ${SEND} ${HERE}`, `await tx.begin?.(); ${SEND}`),
-  ]);
-
-  it.each([
-    [
-      'is assigned',
-      using(`tx.publish = (record) => tx.send(record); await tx.publish({ topic: 't', messages });`),
-    ],
-    ['is copied onto it', using(`Object.assign(tx, { flush: async () => {} }); ${SEND} await tx.flush();`)],
-    ['unknown code may have added', using(`instrument(tx); ${SEND} tx.annotate('sent');`)],
-    ['is tested for', using(`${SEND} if (typeof tx.flush === 'function') await tx.flush();`)],
-    ['every object has', using(`${SEND} tx.hasOwnProperty('id');`)],
-    ['a wrapper may have', using(`${SEND} await tx.flush();`).replace('= make()', '= wrap(make())')],
-    [
-      'a producer that is only typed may have',
-      `import type { Producer } from 'kafkajs';
-      export async function publish(producer: Producer, messages) { ${transaction(`${SEND} await (tx as any).flush();`)} }`,
-    ],
-  ])('accepts one that %s', (_, code) => {
-    expect(lint(code, 'program.ts')).toEqual([]);
-  });
-
-  it('names the methods to call, and offers no fix', () => {
-    const [message, ...others] = messagesOf(using('await tx.publish(messages);'), 'program.js', 'all').filter(
-      ({ ruleId }) => !ruleId?.endsWith('no-unrecovered-producer'),
-    );
-
-    expect(message?.message).toBe(
-      'kafkajs has no `publish()` on this object. The transaction has already begun. Call `send()` to add records to it, and `commit()` or `abort()` to end it.',
-    );
-    expect([message?.fix, message?.suggestions, others]).toEqual([undefined, undefined, []]);
-  });
-});
+import { lint } from '../../../../harness/lint.js';
+import { reportCount } from '../../../../harness/reports.js';
+import { HERE, itTellsApart, KAFKAJS, transaction } from '../../../../harness/twins.js';
 
 describe('a producer that nothing connects', () => {
   const gateway = (members: string, mark = ''): string => `${KAFKAJS}
@@ -150,49 +105,25 @@ express().post('/', async ({ body: messages }) => { ${transaction().replace('\n'
   });
 });
 
-describe('a transactional id in an object', () => {
-  const idClass = (value: string, text = 'this.value'): string => `import { randomUUID } from 'node:crypto';
-export class Id {
-  createdAt = Date.now();
-  constructor() { this.value = ${value}; }
-  static create() { return new Id(); }
-  toString() { return ${text}; }
-  get text() { return ${text}; }
-}`;
-  const program = (id: string): string => `import { Kafka } from 'kafkajs';
-const id = new Id();
-const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: ${id}, idempotent: true, maxInFlightRequests: 1 });
-export async function publish(messages) { ${transaction()} }`;
-  const reportsOn = (source: string, id: string): boolean[] =>
-    [
-      { 'app.js': `${source}\n${program(id)}` },
-      { 'id.js': source, 'app.js': `import { Id } from './id.js';\n${program(id)}` },
-    ].map((files) => new TestProject(files).lint('app.js').includes('valid-transactional-producer'));
+const ORDER = 'valid-operation-order';
 
-  it.each([
-    '`a-${id}`',
-    "'a-' + new Id()",
-    'String(id)',
-    'id.toString()',
-    'id.value',
-    'id.text',
-    '`${Id.create()}`',
-  ])('follows %s into the class', (id) => {
-    expect(reportsOn(idClass('randomUUID()'), id)).toEqual([true, true]);
-    expect(reportsOn(idClass('process.env.POD_NAME'), id)).toEqual([false, false]);
-  });
-
-  it('accepts a random field that is not in the text', () => {
-    expect(reportsOn(idClass('randomUUID()', "'orders'"), '`a-${id}`')).toEqual([false, false]);
-  });
-
-  it('accepts a random default that a method may replace', () => {
-    const config = 'export class Id { name = crypto.randomUUID(); load(env) { this.name = env.ID; } }';
-
-    expect(reportsOn(config, '(id.load(process.env), id.name)')).toEqual([false, false]);
-  });
-
-  it('accepts a random fallback', () => {
-    expect(reportsOn(idClass('process.env.POD_NAME ?? randomUUID()'), '`a-${id}`')).toEqual([false, false]);
-  });
+it.each([
+  ['private producer = make();', 1],
+  ['private producer; constructor() { this.producer = make(); }', 1],
+  ['producer = make();', 0],
+  ['protected producer = make();', 0],
+  ['private producer = make(); start() { return this.producer.connect(); }', 0],
+  ['private producer = make(); get client() { return this.producer; }', 0],
+  [
+    'private producer; constructor(life) { const made = make(); life.manage(made); this.producer = made; }',
+    0,
+  ],
+])('reports a producer only if nothing can connect it: %s', (members, count) => {
+  expect(
+    reportCount(
+      ORDER,
+      `${KAFKAJS}
+export class Feed { ${members} async add(messages) { ${transaction(undefined, 'this.producer')} } }`,
+    ),
+  ).toBe(count);
 });

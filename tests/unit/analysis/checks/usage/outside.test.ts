@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../../../../harness/lint.js';
-import { eachBatch, sendOffsets } from '../../../../harness/programs/batches.js';
 
 /** The text of the lines that no-operation-outside-transaction reports. */
 const reportedLines = (code: string): (string | undefined)[] =>
@@ -71,24 +70,4 @@ describe.each(clients)('the offsets of a batch with %s', (_, client) => {
   ])('may be committed %s', (__, handler) => {
     expect(reportedLines(program(client, handler))).toEqual([]);
   });
-});
-
-describe('the group id of a batch', () => {
-  const messagesFor = (group: string): string[] =>
-    lint(eachBatch({ work: sendOffsets(undefined, `consumerGroupId: ${group}`) }), 'program.mjs')
-      .filter(({ rule }) => rule === 'valid-transaction-call')
-      .map(({ message }) => message);
-
-  it.each(['consumerGroupId', 'groupId'])('is undefined as `%s`', (name) => {
-    expect(messagesFor(`batch.${name}`)).toEqual([
-      `There is no \`${name}\` on that object, so \`sendOffsets()\` gets \`undefined\`. It takes \`{ consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] }\`.`,
-    ]);
-  });
-
-  it.each(["batch.consumerGroupId ?? 'payments'", 'consumer.groupId || process.env.GROUP'])(
-    'may have a fallback: %s',
-    (group) => {
-      expect(messagesFor(group)).toEqual([]);
-    },
-  );
 });

@@ -1,16 +1,12 @@
-/* Unknown code that may throw, restart the transaction or close the producer before a later call. */
 import { describe, expect, it } from 'vitest';
+import { confluent, rdkafka } from '../../../../harness/client-preludes.js';
 import { lint } from '../../../../harness/lint.js';
-import { rdkafka } from '../../../../harness/client-preludes.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { ABORTABLE, handlingErrorOf, JAVA_IMPORTS } from '../../../../harness/programs/java-api.js';
+import { disconnectingPublisher } from '../../../../harness/programs/kafkajs.js';
+import { messageTextsOf, reportLinesOf } from '../../../../harness/reports.js';
+import { ABORT, HERE, itTellsApart, twins } from '../../../../harness/twins.js';
 
-const IMPORTS = `import { TimeoutException, TransactionAbortableException, open, withProducer } from '@acme/kafka';
-import assert from 'node:assert';
-import { fail, notify } from '@acme/operations';
-import { notFound as missing, redirect } from 'next/navigation';
-import { program } from 'commander';`;
-
-const commitAfterAbort = (call: string): string => `${IMPORTS}
+const commitAfterAbort = (call: string): string => `${JAVA_IMPORTS}
 export async function add(producer, record, res, orders) {
   await producer.beginTransaction();
   try { await producer.send(record); }
@@ -94,7 +90,7 @@ describe('a later call', () => {
     ...["console.warn('late')", 'link.delay(50)'].map((other) =>
       twins(
         `a begin after a commit in doubt and \`${other}\``,
-        (call) => `${IMPORTS}
+        (call) => `${JAVA_IMPORTS}
       export async function relay(link, records) {
         for (const record of records) {
           await link.producer.beginTransaction(); ${HERE}
@@ -110,91 +106,148 @@ describe('a later call', () => {
   ]);
 });
 
-const resending = (exception: string) => (call: string) => `${IMPORTS}
-export async function add(link, record) {
-  await link.producer.beginTransaction();
-  try { await link.producer.send(record); }
-  catch (error) {
-    if (!(error instanceof ${exception})) throw error;
-    await ${call};
-    await link.producer.send(record); ${HERE}
+const UNGUARDED = ['no-unguarded-abort'];
+
+describe('a send after an abort', () => {
+  const ticking = (afterAbort: string, beforeSend = ''): string =>
+    confluent(`
+    export async function run(records, isOpen) {
+      await producer.transaction();
+      for (const record of records) {
+        ${beforeSend}
+        try { await producer.send(record); } catch (error) { ${HERE}
+          if (error.code !== KafkaJS.ErrorCodes.ERR__MSG_TIMED_OUT) process.exit(1);
+          await producer.abort().catch(() => process.exit(1));
+          ${afterAbort}
+          continue;
+        }
+        await producer.commit();
+        await producer.transaction();
+      }
+      await producer.disconnect();
+    }`);
+
+  itTellsApart(
+    'valid-operation-order',
+    [
+      twins('a loop that begins only after a commit', ticking, '', 'await producer.transaction();'),
+      twins(
+        'a test that cannot detect the abort',
+        (test) => ticking('', `if (${test}) break;`),
+        '!record.topic',
+        '!isOpen()',
+      ),
+      twins(
+        'an aborted handle',
+        (exit) =>
+          disconnectingPublisher(`for (const record of queue) {
+      try { await work(record); } catch (error) { ${ABORT} ${exit} }
+      await tx.send(record); ${HERE}
+    }`),
+        'continue;',
+        'throw error;',
+      ),
+      twins(
+        'a produce after an aborted commit',
+        (next) =>
+          rdkafka(`export async function publish(order) {
+      await begin();
+      for (let attempt = 1; ; attempt++) {
+        producer.produce('orders', null, order); ${HERE}
+        try { return await commit(); } catch (error) {
+          if (!error.isTxnRequiresAbort) throw error;
+          await abort();
+          if (attempt === 3) throw error;
+          ${next}
+        }
+      }
+    }`),
+        '',
+        'await begin();',
+      ),
+    ],
+    [...UNGUARDED, 'require-transaction-end'],
+  );
+
+  it('accepts sends that all start before one of them aborts', () => {
+    const code = confluent(`export async function run(records) {
+      await producer.transaction();
+      await Promise.all(records.map(async (record) => {
+        try { await producer.send(record); } catch (error) { await producer.abort().catch(console.warn); throw error; }
+      }));
+      await producer.commit();
+    }`);
+
+    expect(lint(code, 'program.ts').map(({ rule }) => rule)).not.toContain('valid-operation-order');
+  });
+
+  it('says that the aborted records are gone', () => {
+    expect(messageTextsOf(ticking(''))).toMatchInlineSnapshot(`
+      [
+        "\`send()\` can run after the abort on line 8, when no transaction is open. Rethrow the error after the abort, or begin a new transaction and send all of the aborted records again.",
+      ]
+    `);
+  });
+});
+
+describe('an aborted transaction', () => {
+  it('is not committed', () => {
+    expect(reportLinesOf(handlingErrorOf('send', ABORTABLE, 'await producer.abortTransaction();'))).toEqual([
+      '5 valid-operation-order: `commitTransaction()` can run after the abort on line 4, when no transaction is open. Rethrow the error after the abort, or begin a new transaction and send all of the aborted records again.',
+    ]);
+  });
+
+  it.each([
+    ['a test of a signal', 'if (signal.aborted) return;'],
+    ['unknown code that may throw', 'program.error(error);'],
+  ])('may be kept from its commit by %s', (_name, guard) => {
+    expect(
+      reportLinesOf(handlingErrorOf('send', ABORTABLE, `await producer.abortTransaction(); ${guard}`)),
+    ).toEqual([]);
+  });
+});
+
+it('reports a commit that is repeated after the abort, whatever limits the attempts', () => {
+  const code = rdkafka(`export async function finish(options) {
+  for (let attempt = 1; ; attempt++) {
+    try { return await commit(); }
+    catch (error) {
+      if (!error.isTxnRequiresAbort) throw error;
+      await abort().catch(() => process.exit(1));
+      if (attempt >= options.attempts) throw error;
+    }
   }
-  await link.producer.commitTransaction();
+}`);
+
+  expect(lint(code, 'orders.js')).toMatchObject([{ rule: 'valid-operation-order', line: 3 }]);
+});
+
+it('accepts a retry of the commit that an unknown test of the error keeps from following the abort', () => {
+  const code = confluent(`export async function finish() {
+  for (let attempt = 1; ; attempt++) {
+    try { return await producer.commit(); }
+    catch (error) {
+      if (error.code === 120) await producer.abort().catch(console.error);
+      if (!/timed out/i.test(error.message) || attempt > 3) throw error;
+    }
+  }
+}`);
+
+  expect(reportLinesOf(code).filter((text) => text.includes('valid-operation-order'))).toEqual([]);
+});
+
+it('knownFalse: a state machine that ends the retries of a commit after the abort', () => {
+  const code = `export async function finish(producer, machine) {
+  await producer.beginTransaction();
+  while (machine.isRunning()) {
+    try { return await producer.commitTransaction(); }
+    catch (error) {
+      if (error.name !== '${ABORTABLE}') throw error;
+      await producer.abortTransaction().catch(() => process.exit(1));
+      machine.stop();
+    }
+  }
 }`;
 
-describe('a resend', () => {
-  itTellsApart('no-transactional-send-retry', [
-    twins('after a timeout', resending('TimeoutException'), 'link.pause(50)', 'link.restartTransaction()'),
-    twins(
-      "after a call of the producer's own method",
-      resending('TransactionAbortableException'),
-      'link.markFailed(record)',
-      'link.producer.resetTransaction()',
-    ),
-    twins(
-      'after a timeout and a reset of something else',
-      resending('TimeoutException'),
-      'link.producer.resetBackoff()',
-      'link.producer.reset()',
-    ),
-    twins(
-      'after an abortable error and a reload',
-      resending('TransactionAbortableException'),
-      'null',
-      'link.reload()',
-    ),
-    twins('after an abortable error', resending('TransactionAbortableException'), 'null', 'link.heal()'),
-    twins(
-      'after an abortable error and a wait',
-      resending('TransactionAbortableException'),
-      'link.sleep(200)',
-      'link.heal()',
-    ),
-  ]);
-});
-
-const BEST_EFFORT = `await producer.beginTransaction();
-  await producer.send(record);
-  try { await producer.commitTransaction(); }
-  catch (error) { if (!(error instanceof TimeoutException)) throw error; } ${HERE}`;
-
-describe('a commit in doubt', () => {
-  const adding = (body: string): string => `${IMPORTS}\nexport async function add(record) { ${body}\n}`;
-
-  itTellsApart('require-transaction-end', [
-    twins(
-      'on a producer that is not disposed of',
-      (keyword) => adding(`${keyword} producer = await open(); ${BEST_EFFORT}`),
-      'const',
-      'await using',
-    ),
-    twins(
-      'on the producer of a lease that is not disposed of',
-      (keyword) => adding(`${keyword} lease = await open(); const { producer } = lease; ${BEST_EFFORT}`),
-      'const',
-      'await using',
-    ),
-    [
-      'on a producer that no callback has got',
-      adding(`const producer = await open(); ${BEST_EFFORT}`),
-      adding(`await withProducer(async (producer) => { ${BEST_EFFORT}\n});`),
-    ],
-  ]);
-});
-
-describe('a name with two verbs', () => {
-  const calling = (call: string): string => `${KAFKAJS}
-    import * as ops from '@acme/ops';
-    const { killTimerAndSpan, shutdownTracing, shutdownTracingAndExit, killTimerThenRestartApp, analytics } = ops;
-    const producer = make();
-    export async function add(record) {
-      try { ${transaction('await tx.send(record);')} }
-      catch (error) { console.error(error); ${call}; } ${HERE}
-    }`;
-
-  itTellsApart('require-application-recoverable-path', [
-    twins('that does not exit', calling, 'shutdownTracing()', 'shutdownTracingAndExit(1)'),
-    twins('that ends other things', calling, 'killTimerAndSpan()', 'killTimerThenRestartApp()'),
-    twins('on a monitor', calling, 'analytics.flushAndShutdown()', 'analytics.shutdownAndExit()'),
-  ]);
+  expect(lint(code, 'orders.js')).toMatchObject([{ rule: 'valid-operation-order', line: 4 }]);
 });

@@ -1,6 +1,5 @@
-/* Unknown calls in a handler that neither recover nor leave it, each beside one that may. */
 import { RESEND } from '../../../../harness/main-rules.js';
-import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
 
 const afterAbortable = (
   handler: string,
@@ -35,43 +34,5 @@ itTellsApart(RESEND, [
     (method) => afterAbortable(`await producer.${method}(); await ${HERE} producer.send(record);`),
     'refreshMetadata',
     'refreshTransaction',
-  ),
-]);
-
-itTellsApart('no-futile-retry', [
-  twins(
-    'a retry of a transaction whose work is a callback',
-    (recovery) => `${KAFKAJS} let producer = make();
-async function runOnce(work) {
-  const tx = await producer.transaction();
-  try { await work(tx); } catch (error) { ${ABORT} throw error; }
-  await tx.commit();
-}
-export async function run(work, pool) {
-  ${HERE} for (let attempt = 1; ; attempt++) {
-    try { return await runOnce(work); } catch (error) { if (attempt === 3) throw error; ${recovery} }
-  }
-}`,
-    '',
-    'await pool.repair(producer);',
-  ),
-]);
-
-itTellsApart('require-transaction-end', [
-  twins(
-    "a refused commit after which the producer's holder only waits",
-    (method) => `import { KafkaJS } from '@confluentinc/kafka-javascript';
-export async function publish(kafka: { producer: KafkaJS.Producer }, batches) {
-  for (const messages of batches) {
-    await kafka.producer.transaction();
-    await kafka.producer.send({ topic: 't', messages });
-    try { await kafka.producer.commit(); } catch (error) { ${HERE}
-      if (error.code !== KafkaJS.ErrorCodes.ERR_TOPIC_AUTHORIZATION_FAILED) throw error;
-      await kafka.${method}();
-    }
-  }
-}`,
-    'waitWithBackoff',
-    'rollbackWithBackoff',
   ),
 ]);

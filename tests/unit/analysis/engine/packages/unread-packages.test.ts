@@ -1,6 +1,12 @@
 /* Whatever a wrapper was compiled with, it is read correctly or named as unread. */
 import { describe, expect, it } from 'vitest';
-import { applicationWith, busWith, CLIENT, outcomeOf, WORK } from '../../../../harness/installed/small-bus.js';
+import {
+  applicationWith,
+  busWith,
+  CLIENT,
+  outcomeOf,
+  WORK,
+} from '../../../../harness/installed/small-bus.js';
 import { SEND } from '../../../../harness/installed/wrapper.js';
 
 const BUS = `${CLIENT}\n${busWith()}`;

@@ -1,4 +1,6 @@
-import { describe } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { KAFKA_MODULE } from '../../../../harness/linted-project.js';
+import { projectRulesIn } from '../../../../harness/reports.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
 
 const PRELUDE = `${KAFKAJS}
@@ -130,4 +132,22 @@ describe('a consumer from an unknown factory', () => {
     ],
     ['require-matching-offsets'],
   );
+});
+
+describe('a route', () => {
+  const server = (router: string, setUp: string): string => `import createRouter from '${router}';
+    ${KAFKA_MODULE.replace('export ', '')} ${setUp}
+    createRouter().post('/', async ({ body }) => {
+      try { const tx = await producer.transaction(); await tx.send(body); await tx.commit(); } catch { process.exit(1); }
+    });`;
+
+  it('of express-promise-router overlaps with itself', () => {
+    expect(projectRulesIn(server('express-promise-router', 'await producer.connect();'))).toEqual([
+      'no-concurrent-transactions',
+    ]);
+  });
+
+  it('is reported if nothing connects its producer', () => {
+    expect(projectRulesIn(server('express', ''))).toContain('valid-operation-order');
+  });
 });

@@ -1,7 +1,7 @@
-/* An answer of a route does not recover its producer, however it is built. */
 import { expect, it } from 'vitest';
-import { SWALLOWED } from '../../../../harness/main-rules.js';
 import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
+import { SWALLOWED } from '../../../../harness/main-rules.js';
+import { rulesWithSharedProducer } from '../../../../harness/reports.js';
 import { transaction } from '../../../../harness/twins.js';
 
 const reportsOn = (answer: string): string[] =>
@@ -30,4 +30,14 @@ it.each(['Response.json({}, { status: 503 })', "new Response('no', { status: 503
 
 it('accepts a route whose imported helper exits', () => {
   expect(reportsOn("crash('no')")).toEqual([]);
+});
+
+it('knows the response of a route behind `...args`', () => {
+  const code = `import express from 'express';
+    const pass = (handler) => (...args) => handler(...args);
+    express().post('/', pass(async ({ body: messages }, response) => {
+      try { ${transaction()} } catch { response.sendStatus(503); }
+    }));`;
+
+  expect(rulesWithSharedProducer(code)).toContain('no-defunct-producer-reuse');
 });

@@ -1,9 +1,10 @@
 /* A report on a producer of unknown origin must hold for every client and factory that it may come from. */
 import { describe, expect, it } from 'vitest';
 import { checked } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
 import { rulesIn } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
+import { projectRulesIn } from '../../../../harness/reports.js';
+import { project } from '../../../../harness/temporary-project.js';
 
 it('accepts an abort that depends on isActive(), which kafkajs clears at the commit', () => {
   const guarded = (test: string): string => `export async function publish(producer, messages) {
@@ -197,4 +198,15 @@ it.each([
   const { reports, notes } = await checked(project({ 'a.js': code }));
 
   expect([...reports.map(({ rule }) => rule), ...notes.map(({ kind }) => kind)]).toEqual(kinds);
+});
+
+it('a producer of an unknown fork is recognised by its sends', () => {
+  const text = `${KAFKA_MODULE.replace('kafkajs', 'kafkajs-next')}
+    export async function publish(messages) {
+      const tx = await producer.transaction();
+      await tx.send({ topic: 't', messages }).catch(console.warn);
+      await tx.commit();
+    }`;
+
+  expect(projectRulesIn(text)).toEqual(['no-commit-after-failed-send']);
 });

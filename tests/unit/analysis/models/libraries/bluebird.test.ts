@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { lint } from '../../../../harness/lint.js';
 import { KAFKA_MODULE } from '../../../../harness/linted-project.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
 
 const rulesAfter = (call: string): unknown[] =>
   lint(
@@ -28,4 +29,29 @@ it.each([
   'Promise.all([tx.send(record), Bluebird.resolve().delay(5)])',
 ])('does not check the code after %s', (call) => {
   expect(rulesAfter(call)).toEqual([]);
+});
+
+const SHARED = `${KAFKAJS} const producer = make(); await producer.connect();`;
+const SEND = "tx.send({ topic: 't', messages })";
+
+describe('Bluebird', () => {
+  const chain = (methods: string): string => `${SHARED}
+    import Bluebird from 'bluebird';
+    class Invalid extends Error {}
+    export async function publish(messages) {
+      ${transaction(`await Bluebird.resolve(${SEND})${methods}; ${HERE}`)}
+    }`;
+  const filtered = (filters: string): string => chain(`.catch(${filters}, () => {})`);
+
+  itTellsApart('no-commit-after-failed-send', [
+    twins('a catch in the place of tapCatch', chain, '.tap(() => {}).catch(() => {})', '.tapCatch(() => {})'),
+    twins('a class that matches', filtered, 'Invalid, Error', 'Invalid, SyntaxError'),
+    twins(
+      'a predicate that matches',
+      filtered,
+      '(error) => !error.retriable',
+      '(error) => error instanceof Invalid',
+    ),
+    twins('an object that matches', filtered, '{ retriable: false }', '{ isInvalid: true }'),
+  ]);
 });

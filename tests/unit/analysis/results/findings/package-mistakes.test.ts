@@ -1,6 +1,12 @@
 /* Whose mistake it is if the `catch` that swallows an error is in an installed package. */
 import { expect, it } from 'vitest';
-import { applicationWith, busWith, CLIENT, outcomeOf, WORK } from '../../../../harness/installed/small-bus.js';
+import {
+  applicationWith,
+  busWith,
+  CLIENT,
+  outcomeOf,
+  WORK,
+} from '../../../../harness/installed/small-bus.js';
 
 const WRAPPER = {
   'index.js': `${CLIENT}

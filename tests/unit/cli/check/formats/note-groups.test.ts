@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
 import { checked } from '../../../../harness/checked.js';
 import { invoked } from '../../../../harness/invoked.js';
+import { TestProject } from '../../../../harness/linted-project.js';
+import { project } from '../../../../harness/temporary-project.js';
 
 it('prints a cause once with its first places, and keeps all of them in JSON', async () => {
   const { root } = new TestProject(
@@ -24,4 +25,12 @@ it('prints a cause once with its first places, and keeps all of them in JSON', a
   and 3 more; --format concise lists all 8
 `);
   expect((await checked(root)).notes).toHaveLength(8);
+});
+
+it('the terminal shows a note once, with all of its places', async () => {
+  const bundle = 'var __commonJS = () => {}, kafka;';
+
+  expect((await invoked(['check'], project({ 'a.js': bundle, 'b.js': bundle }))).out).toContain(
+    'note: The file is not analysed, because it is a bundle.\n  a.js\n  b.js\n',
+  );
 });

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.js';
-import { checked, CORRECT } from '../../../../harness/checked.js';
+import { checked, CORRECT, noteTextsOn } from '../../../../harness/checked.js';
 import { invoked } from '../../../../harness/invoked.js';
+import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.js';
 import { project } from '../../../../harness/temporary-project.js';
+import { KAFKAJS } from '../../../../harness/twins.js';
 
 const MANIFEST = { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' };
 /** A receiver that is called `producer`, or a send with one argument, would be recognised and checked. */
@@ -383,4 +384,12 @@ it.each([
       'a.js': `import { call } from './call.js';\n${main}`,
     }),
   ).toEqual([]);
+});
+
+it('leaves a discarded transaction to its report', async () => {
+  const notes = await noteTextsOn({
+    'bus.js': `${KAFKAJS} const producer = make(); export async function open() { await producer.transaction(); }`,
+  });
+
+  expect(notes).toBe('');
 });

@@ -1,4 +1,3 @@
-/* Programs that connect a producer again after a failure. */
 import { describe } from 'vitest';
 import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../../harness/twins.js';
 
@@ -43,41 +42,5 @@ describe('connecting the same producer again', () => {
       "a flag, with Confluent's client": service(CONFLUENT, FLAG, 'this.isUp = false;'),
     }).map(([name, program]) => twins(`a reconnect behind ${name}`, program, '', 'this.producer = make();')),
     ['no-concurrent-transactions'],
-  );
-});
-
-const retry = (listener: string) => (inHandler: string) => `import { promisify } from 'node:util';
-import { Producer } from 'node-rdkafka';
-const open = () => new Promise((resolve, reject) => {
-  const made = new Producer({ 'transactional.id': 't' });
-  made.once('ready', () => made.initTransactions((error) => (error ? reject(error) : resolve(made))));
-  made.on('event.error', ${listener});
-  made.connect();
-});
-export async function publish(value) {
-  for (let attempt = 0; ; attempt++) { ${HERE}
-    const producer = await open();
-    let isCommitting = false;
-    try {
-      await promisify(producer.beginTransaction).call(producer);
-      producer.produce('t', null, value);
-      isCommitting = true;
-      return await promisify(producer.commitTransaction).call(producer);
-    } catch (error) {
-      if (attempt > 2) throw error;
-      ${inHandler}
-    } finally {
-      producer.disconnect();
-    }
-  }
-}`;
-
-describe('a second listener after the one for ready', () => {
-  itTellsApart(
-    'no-replay-after-commit',
-    ['(error) => console.warn(error)', '() => process.exit(1)', '(error) => { throw error; }', 'reject'].map(
-      (listener) =>
-        twins(`a replay beside ${listener}`, retry(listener), '', 'if (isCommitting) throw error;'),
-    ),
   );
 });
