@@ -1,0 +1,93 @@
+/* Fixes that would break code which the analysis does not execute. */
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { project } from '../../../harness/temporary-project.js';
+import { EXPORTED_RESEND, offersOf } from '../../../harness/offered.js';
+
+// The commit's argument rules out a restart, so that the fix removes the resend.
+const publisher = (parameter = 'record', loop = ''): string => `
+export async function publish(producer, ${parameter}) {
+  await producer.beginTransaction();
+  try {
+    ${loop} await producer.send(record).catch((error) => {
+      if (error.name !== 'TimeoutException') throw error;
+      return producer.send(record);
+    });
+    await producer.commitTransaction(5000);
+  } catch (error) {
+    await producer.close();
+    throw error;
+  }
+}`;
+
+function summaryBeside(files: Record<string, string>): string | undefined {
+  const cwd = project({ 'package.json': '{ "name": "shop" }', 'src/bus.js': publisher(), ...files });
+  return offersOf(publisher(), path.join(cwd, 'src/bus.js'), /send-retry/, cwd)[0]?.summary;
+}
+
+it.each<[string, Record<string, string>]>([
+  ['a joined path', { 'main.js': "require(join(__dirname, 'src', 'bus.js'));" }],
+  ['a template', { 'main.js': 'await import(`./src/${name}.js`);' }],
+  ['an outer package', { 'src/package.json': '{}', 'lib/load.js': "require(join(root, 'src', name));" }],
+  ['a glob', { 'main.js': "import.meta.glob('./src/*.js');" }],
+  ['a renamed require', { 'main.js': "createRequire(import.meta.url)('./src/bus.js');" }],
+  ['a script without an extension', { relay: "#!/usr/bin/env node\nimport './src/bus.js';" }],
+  ['a script that loads the build', { 'bin/relay': "require('../dist/bus');" }],
+  ['a nested package', { 'job/package.json': '{}', 'job/main.js': "import '../src/bus.js';" }],
+  [
+    'a package that links to this one',
+    { 'job/package.json': '{ "dependencies": { "shop": "file:.." } }', 'job/main.js': "import 'shop';" },
+  ],
+])('leaves a resend to the editor if %s may load its file', (_, files) => {
+  expect(summaryBeside(files)).toBe(
+    'editor: Remove the retry, and send once. A timeout will now fail the call. Check how the callers in other files handle a failure, whose error or result may now differ.',
+  );
+});
+
+it.each<[string, Record<string, string>]>([
+  ['a computed path into another folder', { 'main.js': 'await import(`./locales/${name}.js`);' }],
+  ['a computed path of JSON', { 'main.js': "require(join(__dirname, 'package.json'));" }],
+  ['a comment', { 'main.js': '// require(name)' }],
+  ['a test', { 'bus.test.js': 'require(name);' }],
+  [
+    'a package with a file of the same name',
+    { 'job/package.json': '{}', 'job/main.js': "import './bus.js';", 'job/bus.js': '' },
+  ],
+])('finds no importer in %s', (_, files) => {
+  expect(summaryBeside(files)).toBe(EXPORTED_RESEND);
+});
+
+const tierOf = (code: string, file: string): string | undefined =>
+  offersOf(code, file, /send-retry|around-abort/)[0]?.summary.split(':')[0];
+
+it.each([
+  ['records: readonly object[]', 'unsafe'],
+  ['...records', 'unsafe'],
+  ['records: Iterable<object>', 'editor'],
+  ['records', 'editor'],
+])('gives a resend in a loop over `%s` the tier %s', (parameter, tier) => {
+  expect(tierOf(publisher(parameter, 'for (const record of records)'), 'app.ts')).toBe(tier);
+});
+
+it.each([
+  ["return 'retried';", 'app.ts', 'editor'],
+  ["status = 'retried';", 'app.ts', 'editor'],
+  ['', 'app.ts', 'autofix'],
+  ["return 'retried';", 'app.js', 'autofix'],
+])('gives the removal of a branch with `%s` in %s the tier %s', (statement, file, tier) => {
+  const code = `export async function rollBack(producer) {
+    let status;
+    try {
+      await producer.abortTransaction();
+      status = 'aborted';
+    } catch (error) {
+      if (error.name === 'TransactionAbortableException') {
+        await producer.abortTransaction();
+        ${statement}
+      } else throw error;
+    }
+    return status;
+  }`;
+
+  expect(tierOf(code, file)).toBe(tier);
+});

@@ -1,0 +1,282 @@
+import { RuleTester } from '../../../harness/rule-tester.js';
+import { noFloatingTransactionCall } from '../../../../src/rules/no-floating-transaction-call.js';
+import { confluent, kafkajs } from '../../../harness/client-preludes.js';
+
+new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransactionCall, {
+  valid: [],
+  invalid: [
+    {
+      name: 'awaits in an async function',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    transaction.send({ topic: 'orders', messages });
++    await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
+    },
+    {
+      name: 'awaits instead of void',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    void transaction.send({ topic: 'orders', messages });
++    await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
+    },
+    {
+      name: 'awaits a chain as a whole',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    transaction
++    await transaction
+       .send({ topic: 'orders', messages })
+       .then(() => console.info('sent'));
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
+    },
+    {
+      name: 'awaits all that a map makes, in turn',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
++    for (const message of messages) {
++      await transaction.send({ topic: 'orders', messages: [message] });
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `map` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'turns a map into a loop, even where sends may overlap',
+      diff: confluent(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
++    for (const message of messages) {
++      await transaction.send({ topic: 'orders', messages: [message] });
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'dropped',
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `map` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'offers to go through the items one by one',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    messages.forEach(async ({ key, value }) => {
++    for (const { key, value } of messages) {
+       await transaction.send({ topic: 'orders', messages: [{ key, value }] });
+-    });
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `forEach` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: "offers nothing where an item's function returns early",
+      code: kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    messages.forEach(async (message) => {
+      if (!message) return;
+      await transaction.send({ topic: 'orders', messages: [message] });
+    });
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [{ messageId: 'beforeEnd' }],
+    },
+    {
+      name: 'guards an abort that it waits for in a handler',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+-    transaction.abort();
++    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [{ messageId: 'neverAwaited', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
+    },
+    {
+      name: 'offers to make a handler async',
+      diff: kafkajs(`
+ export const publish = (messages) =>
+   producer.transaction().then((transaction) =>
+     transaction.send({ topic: 'orders', messages }).then(
+       () => transaction.commit(),
+-      (reason) => {
+-        transaction.abort();
++      async (reason) => {
++        await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+         throw reason;
+       },
+     ),
+   );
+`),
+      errors: [
+        {
+          messageId: 'neverAwaited',
+          suggestions: [{ messageId: 'makeAsync', desc: 'Make the function async and add `await`.' }],
+        },
+      ],
+    },
+    {
+      name: 'only suggests at the top level',
+      diff: kafkajs(`
+ const transaction = await producer.transaction();
+ try {
+-  transaction.send({ topic: 'orders', messages: [] });
++  await transaction.send({ topic: 'orders', messages: [] });
+ } catch (error) {
+   await transaction.abort().catch(() => {});
+   throw error;
+ }
+ await transaction.commit();
+`),
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
+        },
+      ],
+    },
+    {
+      name: 'offers nothing in a function that is not async',
+      code: kafkajs(`
+export function publish(messages) {
+  producer.transaction().then((transaction) => transaction.send({ topic: 'orders', messages }).then(() => transaction.commit()));
+}
+`),
+      errors: [{ messageId: 'dropped' }],
+    },
+    {
+      name: 'offers to wait for all at the top level, in turn',
+      diff: kafkajs(`
+ const transaction = await producer.transaction();
+ try {
+-  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
++  for (const value of [1, 2]) {
++    await transaction.send({ topic: 'orders', messages: [{ value }] });
++  }
+ } catch (error) {
+   await transaction.abort().catch(() => {});
+   throw error;
+ }
+ await transaction.commit();
+`),
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
+        },
+      ],
+    },
+    {
+      name: 'turns a map into a loop at the top level, even where sends may overlap',
+      diff: confluent(`
+ const transaction = await producer.transaction();
+ try {
+-  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
++  for (const value of [1, 2]) {
++    await transaction.send({ topic: 'orders', messages: [{ value }] });
++  }
+ } catch (error) {
+   await transaction.abort().catch(() => {});
+   throw error;
+ }
+ await transaction.commit();
+`),
+      errors: [
+        {
+          messageId: 'dropped',
+          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
+        },
+      ],
+    },
+  ],
+});

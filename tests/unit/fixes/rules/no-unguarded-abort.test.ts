@@ -1,0 +1,188 @@
+import { RuleTester } from '../../../harness/rule-tester.js';
+import { noUnguardedAbort } from '../../../../src/rules/no-unguarded-abort.js';
+import { kafkajs } from '../../../harness/client-preludes.js';
+
+const SEND = 'await producer.send(record);';
+const COMMIT = 'await producer.commitTransaction();';
+const javaApi = (test: string, attempt: string, rest = ''): string => `
+export async function publish(producer, record) {
+  await producer.beginTransaction();
+  try { ${attempt} } catch (error) {
+    if (${test}) await producer.abortTransaction();
+    throw error;
+  }
+  ${rest}
+}`;
+
+new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
+  valid: [
+    {
+      name: "aborts only after an abortable error, with the Java client's API",
+      code: javaApi("error.name === 'TransactionAbortableException'", `${SEND} ${COMMIT}`),
+    },
+    {
+      name: "also aborts after a send's timeout, with the Java client's API",
+      code: javaApi(
+        "['TransactionAbortableException', 'TimeoutException'].includes(error.name)",
+        SEND,
+        COMMIT,
+      ),
+    },
+  ],
+  invalid: [
+    {
+      name: "throws both errors, with the Java client's API",
+      filename: 'file.js',
+      diff: `
+ export async function publish(producer, record) {
+   await producer.beginTransaction();
+   try {
+     await producer.send(record);
+   } catch (error) {
+-    await producer.abortTransaction();
++    await producer.abortTransaction().catch((abortError) => {
++      throw new AggregateError([error, abortError], 'Failed to abort the transaction');
++    });
+     throw error;
+   }
+   await producer.commitTransaction();
+ }
+`,
+      errors: [
+        {
+          messageId: 'unguardedJava',
+          suggestions: [
+            { messageId: 'throwBoth', desc: 'If the abort fails, throw both errors in an AggregateError.' },
+          ],
+        },
+      ],
+    },
+    {
+      name: "offers no log line where AggregateError is something else, with the Java client's API",
+      code: javaApi("error.name !== 'ProducerFencedException'", SEND, COMMIT) + '\nclass AggregateError {}',
+      errors: [{ messageId: 'unguardedJava' }],
+    },
+    {
+      name: 'logs the failure of the abort',
+      diff: kafkajs(`
+ export async function publish(messages) {
+ 	const transaction = await producer.transaction();
+ 	try {
+ 		await transaction.send({ topic: "orders", messages });
+ 	} catch (reason) {
+-		await transaction.abort();
++		await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+ 		throw reason;
+ 	}
+ 	await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'unguarded',
+          suggestions: [
+            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'finds a name that is free',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     let abortError;
+-    await transaction.abort();
++    await transaction.abort().catch((abortFailure: unknown) => console.error('Failed to abort the transaction:', abortFailure));
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'unguarded',
+          suggestions: [
+            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'guards where the catch throws something else',
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+-    await transaction.abort();
++    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+     throw new Error('not published', { cause: error });
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'unguarded',
+          suggestions: [
+            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+          ],
+        },
+      ],
+    },
+    ...[
+      ['logger.warn(error)', 'logger.warn'],
+      ["logger.info('rolling back')", 'logger.error'],
+    ].map(([own, used]) => ({
+      name: `uses the logger of ${own}`,
+      filename: 'file.js',
+      diff: kafkajs(`
+ import { logger } from './logger.js';
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     ${own};
+-    await transaction.abort();
++    await transaction.abort().catch((abortError) => ${used}(\`Failed to abort the transaction: \${String(abortError)}\`));
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'unguarded',
+          suggestions: [
+            {
+              messageId: 'guard',
+              desc: "Log the abort's error, and go on with the original one. Check that the calls which look like logging or metrics do nothing else.",
+            },
+          ],
+        },
+      ],
+    })),
+    {
+      name: 'offers nothing where console is something else',
+      code: kafkajs(`
+export const publish = async (messages, console) => {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+  } catch (error) {
+    await transaction.abort();
+    throw error;
+  }
+  await transaction.commit();
+};
+`),
+      errors: [{ messageId: 'unguarded' }],
+    },
+  ],
+});

@@ -1,0 +1,91 @@
+import { expect, it } from 'vitest';
+import { offersOf } from '../../../harness/offered.js';
+import { RuleTester } from '../../../harness/rule-tester.js';
+import { validTransactionalProducer } from '../../../../src/rules/valid-transactional-producer.js';
+
+new RuleTester().run('fixes of valid-transactional-producer', validTransactionalProducer, {
+  valid: [],
+  invalid: [
+    {
+      name: 'offers to set what is missing',
+      diff: `
+ import { Kafka } from 'kafkajs';
+ const producer = new Kafka({ brokers: [] }).producer({
+   transactionalId: 'orders',
++  idempotent: true,
++  maxInFlightRequests: 1,
+ });
+ export const begin = () => producer.transaction();
+`,
+      errors: [
+        {
+          messageId: 'setting',
+          suggestions: [
+            { messageId: 'setRequired', desc: 'Set `idempotent: true, maxInFlightRequests: 1`.' },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'offers to set what is missing on one line',
+      diff: `
+ import { Kafka } from 'kafkajs';
+-const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true });
++const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+ export const begin = () => producer.transaction();
+`,
+      errors: [
+        {
+          messageId: 'setting',
+          suggestions: [{ messageId: 'setRequired', desc: 'Set `maxInFlightRequests: 1`.' }],
+        },
+      ],
+    },
+    {
+      name: 'offers to set what is wrong',
+      diff: `
+ import { Kafka } from 'kafkajs';
+-const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: false, maxInFlightRequests: 1 });
++const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+ export const begin = () => producer.transaction();
+`,
+      errors: [
+        {
+          messageId: 'setting',
+          suggestions: [{ messageId: 'setRequired', desc: 'Set `idempotent: true`.' }],
+        },
+      ],
+    },
+    {
+      name: 'offers nothing for an id that changes on every start',
+      code: `
+import { Kafka } from 'kafkajs';
+import { randomUUID } from 'node:crypto';
+const producer = new Kafka({ brokers: [] }).producer({ transactionalId: randomUUID(), idempotent: true, maxInFlightRequests: 1 });
+export const begin = () => producer.transaction();
+`,
+      errors: [{ messageId: 'randomId' }],
+    },
+  ],
+});
+
+const APPLIED = 'unsafe: Set `idempotent: true`.';
+const LEFT_TO_EDITOR =
+  'editor: Set `idempotent: true`. Check that `retry.retries` is not 0, which kafkajs refuses for an idempotent producer.';
+
+it.each([
+  ['', '', APPLIED],
+  ['retry: { factor: 1 }', 'retry: { retries: 3 }', APPLIED],
+  ['', 'retry: { retries: 0 }', LEFT_TO_EDITOR],
+  ['', 'retry: config.retry', LEFT_TO_EDITOR],
+  ['retry: { retries: 0 }', '', LEFT_TO_EDITOR],
+  ['...config', '', LEFT_TO_EDITOR],
+])('makes a producer idempotent with `%s` on the client and `%s` on the producer', (shared, own, summary) => {
+  const code = `import { Kafka } from 'kafkajs';
+    import config from 'config';
+    const kafka = new Kafka({ brokers: [], ${shared} });
+    const producer = kafka.producer({ transactionalId: 'orders', maxInFlightRequests: 1, idempotent: false, ${own} });
+    export const begin = () => producer.transaction();`;
+
+  expect(offersOf(code, 'app.js', /valid-transactional/)[0]?.summary).toBe(summary);
+});
