@@ -19,7 +19,8 @@ const SUITES = {
 /** Files that try many combinations. They run with `analysis`, so that `npm test` stays short. */
 const SLOW_FILES = [
   'taxonomy/{states,mistakes}',
-  'fixes/{repairs,restart,conditions,safety,verification,deletion-gate}',
+  'fixes/{autofixes,deletion-gate,repairs/repair,restart/index,verification/verify}',
+  'fixes/rules/**/*-safety',
   'cli/{recipes,recipes-in-a-project,check/eslint-set-up}',
 ].map((names) => `tests/unit/${names}.test.ts`);
 

@@ -1,4 +1,10 @@
 /* Parts of programs with the Java client's API that the tests of several modules share. */
+
+/* Parts of programs with the Java client's API that the tests of several modules share. */
+
+/* Parts of programs with the Java client's API that the tests of several modules share. */
+
+/* Parts of programs with the Java client's API that the tests of several modules share. */
 export const JAVA_IMPORTS = `import { TimeoutException, TransactionAbortableException, open, withProducer } from '@acme/kafka';
 import assert from 'node:assert';
 import { fail, notify } from '@acme/operations';
@@ -36,3 +42,31 @@ export function handlingErrorOf(
 }
 
 export const ABORTABLE = 'TransactionAbortableException';
+
+// The commit's argument rules out a restart, so that the fix removes the resend.
+export const storingWithLoop = (loop: string) => `async function store(producer, record) {
+  await producer.beginTransaction();
+  try {
+    ${loop}
+    await producer.commitTransaction(5000);
+  } catch (failure) {
+    await producer.close();
+    throw failure;
+  }
+}`;
+
+// The commit's argument rules out a restart, so that the fix removes the resend.
+export const resendingPublisher = (parameter = 'record', loop = ''): string => `
+export async function publish(producer, ${parameter}) {
+  await producer.beginTransaction();
+  try {
+    ${loop} await producer.send(record).catch((error) => {
+      if (error.name !== 'TimeoutException') throw error;
+      return producer.send(record);
+    });
+    await producer.commitTransaction(5000);
+  } catch (error) {
+    await producer.close();
+    throw error;
+  }
+}`;

@@ -72,3 +72,7 @@ ${body}
 export const KAFKAJS_JOB_PRELUDE = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({ brokers: [] });
 const make = () => kafka.producer({ transactionalId: 'job', idempotent: true, maxInFlightRequests: 1 });`;
+
+export const REPLACEABLE_KAFKAJS = `import { Kafka } from 'kafkajs';
+const create = () => new Kafka({ brokers: ['b'] }).producer({ transactionalId: 'id', idempotent: true, maxInFlightRequests: 1 });
+let producer = create();`;

@@ -1,4 +1,6 @@
 /* Parts of programs with Confluent's client or node-rdkafka that the tests of several modules share. */
+
+/* Parts of programs with Confluent's client or node-rdkafka that the tests of several modules share. */
 export const PROMISIFIED_RDKAFKA = `import { promisify } from 'node:util'; import Kafka from 'node-rdkafka';
 const producer = new Kafka.HighLevelProducer({ 'transactional.id': 'a' });
 const [begin, commit, abort] = [promisify(producer.beginTransaction.bind(producer)),
@@ -17,3 +19,7 @@ export async function run(record, records) {
     process.exit(1);
   }
 }`;
+
+export const REPLACEABLE_CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+const create = () => new KafkaJS.Kafka().producer({ 'transactional.id': 'id' });
+let producer = create();`;

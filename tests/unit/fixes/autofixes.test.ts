@@ -1,7 +1,4 @@
-/*
- * The conditions of each autofix, and the promises of suggestions. Each table starts with programs that meet
- * them.
- */
+/* The conditions of each autofix. Each table starts with programs that meet them. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -14,8 +11,6 @@ const tierOf = (code: string, rule: RegExp) => offerOf(code, rule)?.summary.spli
 
 const KAFKAJS = `import { Kafka, type Producer } from 'kafkajs';
 const create = () => new Kafka({ brokers: [] }).producer({ transactionalId: 'a' });`;
-const CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
-const producer = new KafkaJS.Kafka().producer({ 'transactional.id': 'a' });`;
 
 describe('removing a branch', () => {
   const WRAPPER = /^editor: .* no wrapper/;
@@ -258,112 +253,4 @@ export class Store {
       /^import \{ type Client \} from 'node:timers\/promises';\nexport/,
     );
   });
-});
-
-describe('adding the default', () => {
-  const FUNCTION = `(producer, record) {
-  await producer.beginTransaction();
-  try {
-    await producer.send(record);
-    await producer.commitTransaction();
-  } catch (error) {
-    if (error.name === 'TransactionAbortableException') {
-      await producer.abortTransaction();
-    } else if (error.name === 'ProducerFencedException') {
-      await producer.close();
-      throw error;
-    }
-  }
-}`;
-
-  it.each([
-    ['async function save…', 'autofix'],
-    ['const save = async function …', 'autofix'],
-    ['export async function save…', 'unsafe'],
-    ['export default async function …', 'unsafe'],
-    ['async function save…\nexport { save };', 'unsafe'],
-    ['async function save…\nexport default save;', 'unsafe'],
-    ['exports.save = async function …', 'unsafe'],
-    ['async function save…\nmodule.exports = { save };', 'unsafe'],
-    ['export class Store { async save… }', 'unsafe'],
-    ['export class Store { private async save… run(name, job) { return this[name](job); } }', 'unsafe'],
-    ['export class Store extends Worker { async save… }', 'editor'],
-    ['export class Store { @Cron() async save… }', 'editor'],
-    ['export class Store { async save… }\nregister(new Store());', 'editor'],
-    ['register({ async save… });', 'editor'],
-    ['socket.onmessage = async function …', 'editor'],
-    [`queue.on('job', async function save…);`, 'none'],
-    ['async function save…\nexports.job = schedule(save);', 'none'],
-  ])('is an autofix only if nothing can call the function: %s', (frame, tier) => {
-    expect(tierOf(frame.replace('…', FUNCTION), /recoverable-path/)).toBe(tier);
-  });
-
-  it.each([
-    ['console.warn(error);', /^unsafe/],
-    ['console.warn(error); waiting.push(producer);', /^editor: .* repeats a failed commit/],
-    ['console.warn(error); waiting.push(() => producer.commit());', /^editor: .* repeats a failed commit/],
-  ])('does not close a producer whose commit may be resumed: %s', (otherwise, summary) => {
-    const code = `${CONFLUENT}
-export async function save() {
-  const waiting = [];
-  await producer.transaction();
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) {
-      console.error('Fenced');
-      await producer.disconnect();
-    } else {
-      ${otherwise}
-    }
-  }
-  return waiting;
-}`;
-
-    expect(offerOf(code, /recoverable-path/)?.summary).toMatch(summary);
-  });
-});
-
-it.each([
-  ['Pino', `this.logger.info({ error }, 'Failed');`, 'this.logger.error'],
-  ['Own', `this.logger.warn('Failed');`, 'this.logger.warn'],
-  ['Own', `this.logger.error({ error }, 'Failed');`, 'console.error'],
-  ['Own', `this.logger.error('Failed', error);`, 'console.error'],
-  ['Own', `this.logger.info('Failed');`, 'console.error'],
-  ['Own | undefined', `if (this.logger) this.logger.error('Failed');`, 'console.error'],
-])('logs a failed abort with a call that is sure to compile: %s, %s', (type, log, callee) => {
-  const code = `${KAFKAJS}
-import type { Logger as Pino } from 'pino';
-export class Store {
-  constructor(private producer: Producer, private logger: ${type}) {}
-  async save(record) {
-    const tx = await this.producer.transaction();
-    try {
-      await tx.send(record);
-    } catch (error) {
-      ${log}
-      await tx.abort();
-      throw error;
-    }
-    await tx.commit();
-  }
-}`;
-
-  expect(offerOf(code, /unguarded-abort/)?.output).toContain(`(abortError: unknown) => ${callee}(`);
-});
-
-it('does not correct a table of codes if that starts a resend', () => {
-  const code = `${CONFLUENT}
-export async function save(record) {
-  await producer.transaction();
-  try {
-    await producer.send(record);
-  } catch (error) {
-    if (error.code !== KafkaJS.ErrorCode.ERR__MSG_TIMED_OUT) throw error;
-    await producer.send(record);
-  }
-  await producer.commit();
-}`;
-
-  expect(offerOf(code, /dead-error|send-retry/)?.output).not.toContain('ErrorCodes');
 });

@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { Linter, type Rule } from 'eslint';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../../src/cli/check/result.js';
 import { createRule } from '../../../src/rules/create-rule.js';
 import { FIXABLE, FIXABLE_RULE, FIXED, read } from '../../harness/checked.js';
+import { exportedRun, itWithholds, transactionWithHandler } from '../../harness/fixes/withheld.js';
 import { project } from '../../harness/temporary-project.js';
 
 it('keeps a report whose change cannot be built, says why, and fixes the others', () => {
@@ -56,4 +57,43 @@ it("throws that exception in the project's tests", () => {
       'a.js',
     ),
   ).toThrow('injected');
+});
+
+describe('without a fault, an offer changes no call', () => {
+  const sending = (send: string): string => `
+    const topical = { ...producer, send: (record) => producer.send({ topic: 't', ...record }) };
+    ${exportedRun(`${transactionWithHandler('await undo(tx); throw e;', `await ${send};`)} await tx.commit();`)}`;
+  itWithholds(
+    'a send stays with the wrapper that adds its topic',
+    'no-operation-outside-transaction',
+    sending('topical.send({ messages: m })').replace(
+      'await producer.transaction',
+      'await topical.transaction',
+    ),
+    sending("producer.send({ topic: 't', messages: m })"),
+  );
+
+  const factory = (id: string): string => `
+    export const open = (id) => kafka.producer({ transactionalId: ${id} });
+    ${exportedRun("const tx = await open('a').transaction(); await tx.commit();")}`;
+  itWithholds(
+    'a factory that may make plain producers keeps its settings',
+    'valid-transactional-producer',
+    factory('id'),
+    factory("'orders'"),
+  );
+
+  const limited = (comment: string): string => `
+    const own = kafka.producer({
+      transactionalId: 't',
+      idempotent: true,
+      maxInFlightRequests: 5, ${comment}
+    });
+    ${exportedRun('const tx = await own.transaction(); await tx.commit();')}`;
+  itWithholds(
+    'a value with a comment is not replaced',
+    'valid-transactional-producer',
+    limited('// five keep the pipeline full'),
+    limited(''),
+  );
 });

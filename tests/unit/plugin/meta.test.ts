@@ -96,8 +96,7 @@ it('requires each message to be produced by a passing test', ({ task }) => {
   // Other workers are still running, so message-coverage/reporter.ts makes the real comparison at the end of
   // the run.
   const messages = all.flatMap(([name, rule]) => ownMessages(rule).map(([id]) => `${name} ${id}`));
-  // The restart is never a suggestion, so only `check` shows its text. tests/unit/fixes/restart.test.ts has
-  // that.
+  // The restart is never a suggestion, so only `check` shows its text. tests/unit/fixes/restart has that.
   task.meta.requiredMessages = messages.filter((one) => one !== 'no-transactional-send-retry restart');
   const meta = { requiredMessages: messages, producedMessages: messages.slice(1) };
 

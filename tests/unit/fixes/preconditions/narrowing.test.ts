@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { TestProject } from '../../../harness/linted-project.js';
 import { invoked } from '../../../harness/invoked.js';
+import { TestProject } from '../../../harness/linted-project.js';
+import { offersOf } from '../../../harness/offered.js';
 
 const OPTIONS = { strict: true, lib: ['lib.es5.d.ts', 'lib.es2015.promise.d.ts'], types: [] };
 
@@ -125,4 +126,30 @@ it('knownFalse: an unsafe fix leaves an array without a type', async () => {
   const code = program('const seen = []', resend('seen.push(error);'), 'seen');
 
   expect([code, (await fixesOf(code)).applied].map(compiles)).toEqual([true, false]);
+});
+
+const tierOf = (code: string, file: string): string | undefined =>
+  offersOf(code, file, /send-retry|around-abort/)[0]?.summary.split(':')[0];
+
+it.each([
+  ["return 'retried';", 'app.ts', 'editor'],
+  ["status = 'retried';", 'app.ts', 'editor'],
+  ['', 'app.ts', 'autofix'],
+  ["return 'retried';", 'app.js', 'autofix'],
+])('gives the removal of a branch with `%s` in %s the tier %s', (statement, file, tier) => {
+  const code = `export async function rollBack(producer) {
+    let status;
+    try {
+      await producer.abortTransaction();
+      status = 'aborted';
+    } catch (error) {
+      if (error.name === 'TransactionAbortableException') {
+        await producer.abortTransaction();
+        ${statement}
+      } else throw error;
+    }
+    return status;
+  }`;
+
+  expect(tierOf(code, file)).toBe(tier);
 });

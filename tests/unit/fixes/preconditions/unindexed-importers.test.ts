@@ -1,28 +1,12 @@
-/* Fixes that would break code which the analysis does not execute. */
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { project } from '../../../harness/temporary-project.js';
 import { EXPORTED_RESEND, offersOf } from '../../../harness/offered.js';
-
-// The commit's argument rules out a restart, so that the fix removes the resend.
-const publisher = (parameter = 'record', loop = ''): string => `
-export async function publish(producer, ${parameter}) {
-  await producer.beginTransaction();
-  try {
-    ${loop} await producer.send(record).catch((error) => {
-      if (error.name !== 'TimeoutException') throw error;
-      return producer.send(record);
-    });
-    await producer.commitTransaction(5000);
-  } catch (error) {
-    await producer.close();
-    throw error;
-  }
-}`;
+import { resendingPublisher } from '../../../harness/programs/java-api.js';
+import { project } from '../../../harness/temporary-project.js';
 
 function summaryBeside(files: Record<string, string>): string | undefined {
-  const cwd = project({ 'package.json': '{ "name": "shop" }', 'src/bus.js': publisher(), ...files });
-  return offersOf(publisher(), path.join(cwd, 'src/bus.js'), /send-retry/, cwd)[0]?.summary;
+  const cwd = project({ 'package.json': '{ "name": "shop" }', 'src/bus.js': resendingPublisher(), ...files });
+  return offersOf(resendingPublisher(), path.join(cwd, 'src/bus.js'), /send-retry/, cwd)[0]?.summary;
 }
 
 it.each<[string, Record<string, string>]>([
@@ -55,39 +39,4 @@ it.each<[string, Record<string, string>]>([
   ],
 ])('finds no importer in %s', (_, files) => {
   expect(summaryBeside(files)).toBe(EXPORTED_RESEND);
-});
-
-const tierOf = (code: string, file: string): string | undefined =>
-  offersOf(code, file, /send-retry|around-abort/)[0]?.summary.split(':')[0];
-
-it.each([
-  ['records: readonly object[]', 'unsafe'],
-  ['...records', 'unsafe'],
-  ['records: Iterable<object>', 'editor'],
-  ['records', 'editor'],
-])('gives a resend in a loop over `%s` the tier %s', (parameter, tier) => {
-  expect(tierOf(publisher(parameter, 'for (const record of records)'), 'app.ts')).toBe(tier);
-});
-
-it.each([
-  ["return 'retried';", 'app.ts', 'editor'],
-  ["status = 'retried';", 'app.ts', 'editor'],
-  ['', 'app.ts', 'autofix'],
-  ["return 'retried';", 'app.js', 'autofix'],
-])('gives the removal of a branch with `%s` in %s the tier %s', (statement, file, tier) => {
-  const code = `export async function rollBack(producer) {
-    let status;
-    try {
-      await producer.abortTransaction();
-      status = 'aborted';
-    } catch (error) {
-      if (error.name === 'TransactionAbortableException') {
-        await producer.abortTransaction();
-        ${statement}
-      } else throw error;
-    }
-    return status;
-  }`;
-
-  expect(tierOf(code, file)).toBe(tier);
 });

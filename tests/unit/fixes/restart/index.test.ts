@@ -1,7 +1,7 @@
 /*
  * The conditions of "Restart the transaction". Each case is a program that one condition excludes, and the
- * small edit after which it is offered. restart-automatic.test.ts shows when it is an autofix, and
- * repairs/restart.js.diff shows the fixed code.
+ * small edit after which it is offered. index-automatic.test.ts shows when it is an autofix, and
+ * ../repairs/restart.js.diff shows the fixed code.
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';

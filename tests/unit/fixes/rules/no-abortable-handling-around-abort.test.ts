@@ -1,7 +1,11 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { describe, expect, it } from 'vitest';
 import { noAbortableHandlingAroundAbort } from '../../../../src/rules/no-abortable-handling-around-abort.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.js';
-import { supervised } from '../../../harness/fix-preludes.js';
+import { CONFLUENT, supervised } from '../../../harness/fix-preludes.js';
+import { onlyOfferOf } from '../../../harness/fixes/first-offer.js';
+import { itFixesOnly } from '../../../harness/fixes/variations.js';
+import { messagesOf } from '../../../harness/lint.js';
+import { RuleTester } from '../../../harness/rule-tester.js';
 
 const rollBack = (branch: string): string =>
   rdkafka(`
@@ -372,4 +376,57 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
       errors: [{ messageId: 'abortableTest' }],
     },
   ],
+});
+
+describe('taking a test for abortable errors out of a catch', () => {
+  const program = (work: string, rest = '', branch = 'await producer.abort()'): string => `${CONFLUENT}
+    export async function cancel() {
+      try { ${work} await producer.abort(); } catch (e) {
+        console.error(e)
+        if (e.abortable) { ${branch} }
+        ${rest}
+        throw e
+      }
+    }`;
+
+  itFixesOnly(
+    'no-abortable-handling-around-abort',
+    program,
+    {
+      safe: [['']],
+      suggested: [['', '', 'library.rewind()']],
+      unsafe: [['await library.sendPositions(producer);']],
+    },
+    'program.js',
+  );
+
+  it('keeps the statements around it apart', () => {
+    const [report] = messagesOf(program('', '[1].forEach(library.tell)'), 'program.ts');
+
+    expect(report?.fix?.text).toMatch(/console\.error\(e\)\s+;\s+\[1\]/);
+  });
+});
+
+describe('a check for abortable errors from an abort', () => {
+  const program = (handler: string): string => `${CONFLUENT}
+export async function run(m) {
+  const tx = await producer.transaction();
+  try {
+    await tx.abort();
+  } catch (e) {
+    ${handler}
+  }
+}`;
+  const offer = (handler: string): string | string[] =>
+    onlyOfferOf('no-abortable-handling-around-abort', program(handler));
+
+  it('is removed with the code that only it leads to', () => {
+    expect(offer("if (!e.abortable) throw e;\n    console.warn('again');\n    await tx.abort();")).toBe(
+      program('').replace(/try \{[^]*\n {2}\}/, 'await tx.abort();'),
+    );
+  });
+
+  it('is removed with the code further out that becomes unreachable', () => {
+    expect(offer("{ if (!e.abortable) throw e; }\n    console.warn('again');")).toBe(program('{ throw e; }'));
+  });
 });

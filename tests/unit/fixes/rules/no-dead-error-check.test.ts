@@ -1,6 +1,12 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { describe, expect, it } from 'vitest';
 import { noDeadErrorCheck } from '../../../../src/rules/no-dead-error-check.js';
 import { confluent, kafkajs, platformatic } from '../../../harness/client-preludes.js';
+import { KAFKAJS, PLATFORMATIC } from '../../../harness/fix-preludes.js';
+import { onlyOfferOf } from '../../../harness/fixes/first-offer.js';
+import { itFixesOnly } from '../../../harness/fixes/variations.js';
+import { messagesOf } from '../../../harness/lint.js';
+import { RuleTester } from '../../../harness/rule-tester.js';
+import { describedMessagesOf } from '../../../harness/whole-descriptions.js';
 
 new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
   valid: [],
@@ -392,4 +398,86 @@ export async function finish() {
       ],
     },
   ],
+});
+
+describe('making a test live', () => {
+  const program = (handler: string, rest = ''): string => `${KAFKAJS}
+    const isLate = (e) => e.type === 'REQUEST_TIMED_OUT';
+    export async function run(m) {
+      const tx = await producer.transaction();
+      try { await tx.send(m); } catch (e) { await undo(tx); ${handler} }
+      await tx.commit();
+    }
+    ${rest}`;
+  const WARNS = "if (isLate(e)) console.warn('late'); throw e;";
+
+  itFixesOnly(
+    'no-dead-error-check',
+    program,
+    {
+      suggested: [["if (e.type === 'REQUEST_TIMED_OUT') console.warn('late'); throw e;"]],
+      unsafe: [
+        [
+          WARNS,
+          'export async function ask() { try { await library.get(); } catch (e) { if (!isLate(e)) throw e; } }',
+        ],
+        ["if (e.type !== 'REQUEST_TIMED_OUT') throw e;"],
+      ],
+    },
+    'program.mjs',
+  );
+});
+
+it('keeps the parentheses around an error that is asked for those inside', () => {
+  const [report] = messagesOf(
+    `${PLATFORMATIC}
+    export async function run(messages) {
+      const tx = await producer.beginTransaction();
+      try { await tx.send({ messages }); } catch (e) {
+        await undo(tx);
+        if ((e.cause ?? e).apiId === 'PRODUCER_FENCED') process.exit(1);
+        throw e;
+      }
+      await tx.commit();
+    }`,
+    'program.mjs',
+  );
+
+  expect(report?.suggestions?.[0]?.fix.text).toBe("(e.cause ?? e).findBy?.('apiId', 'PRODUCER_FENCED')");
+});
+
+describe('a dead check', () => {
+  const program = (handler: string): string => `${KAFKAJS}
+    export async function run(m) { try { await write(m); } catch (e) { ${handler} throw e; } }`;
+  const offer = (handler: string): string | string[] => onlyOfferOf('no-dead-error-check', program(handler));
+
+  it('gets the spelling that it nearly has', () => {
+    expect(offer("producer = make(); if (e.type === 'INVALID_PRODUCER_EPOC') process.exit(1);")).toEqual([
+      'Replace with INVALID_PRODUCER_EPOCH. Check that a supervisor restarts the process.',
+    ]);
+  });
+
+  it('gets no other spelling if it guards the only recovery, which unknown errors would still skip', () => {
+    const handler = "if (e.type === 'INVALID_PRODUCER_EPOC') producer = make();";
+
+    expect(offer(handler)).toEqual([]);
+    expect(describedMessagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
+      expect.stringMatching(/^This handler recovers only from the errors that it recognises/),
+      "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here, so this branch never runs. Remove the check and recover after every error, but never resend after a failed commit.",
+    ]);
+  });
+
+  it.each([
+    'if (e.isFatal) producer = make();',
+    'if (e.isFatal) process.exit(1);',
+    'if (!e.isFatal) throw e; await producer.disconnect();',
+  ])('is not removed with the recovery that it guards: %s', (handler) => {
+    expect(offer(handler)).toEqual([]);
+  });
+
+  it('is removed with its log line', () => {
+    expect(offer("if (e.isFatal) console.warn('fatal');")).toEqual([
+      'Remove the check and the code that only it guards.',
+    ]);
+  });
 });

@@ -1,6 +1,8 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { expect, it } from 'vitest';
 import { noFloatingTransactionCall } from '../../../../src/rules/no-floating-transaction-call.js';
 import { confluent, kafkajs } from '../../../harness/client-preludes.js';
+import { offerWithHelper } from '../../../harness/fixes/first-offer.js';
+import { RuleTester } from '../../../harness/rule-tester.js';
 
 new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransactionCall, {
   valid: [],
@@ -279,4 +281,10 @@ export function publish(messages) {
       ],
     },
   ],
+});
+
+it.each(['as', 'satisfies'])('awaits a whole `%s` expression', (operator) => {
+  const send = `tx.send(record) ${operator} Promise<unknown>`;
+
+  expect(offerWithHelper('', `${send};`)?.output).toContain(`await (${send});`);
 });

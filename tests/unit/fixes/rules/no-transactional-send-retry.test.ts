@@ -1,7 +1,17 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { describe, expect, it } from 'vitest';
 import { noTransactionalSendRetry } from '../../../../src/rules/no-transactional-send-retry.js';
 import { kafkajs } from '../../../harness/client-preludes.js';
-import { supervised } from '../../../harness/fix-preludes.js';
+import {
+  CONFLUENT,
+  consumed,
+  inTransaction,
+  KAFKAJS,
+  PLATFORMATIC,
+  supervised,
+} from '../../../harness/fix-preludes.js';
+import { onlyOfferOf } from '../../../harness/fixes/first-offer.js';
+import { offersOf } from '../../../harness/offered.js';
+import { RuleTester } from '../../../harness/rule-tester.js';
 
 const SEND_ONCE =
   'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.';
@@ -228,4 +238,78 @@ export async function publish(batches) {
       ],
     },
   ],
+});
+
+describe('a resend becomes an abort', () => {
+  const RETRY = 'try { await tx.send(m); } catch { await tx.send(m); }';
+  const run = inTransaction(RETRY);
+  const calledWith = (handler: string, end = 'return { error }'): string => `${run.replace('export ', '')}
+    export async function call(m) { try { await run(m); } catch (error) { ${handler}; ${end}; } }`;
+  const offer = (code: string): string | string[] => onlyOfferOf('no-transactional-send-retry', code);
+
+  it.each([
+    ['the process ends', `${KAFKAJS}\n${supervised(run)}`],
+    [
+      'the producer is replaced',
+      `${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()', 'throw error')}`,
+    ],
+    [
+      'each call makes a producer',
+      `${KAFKAJS}\n${calledWith('', 'throw error').replace('producer.transaction', 'make().transaction')}`,
+    ],
+    [
+      'the process ends, with Platformatic',
+      `${PLATFORMATIC}\n${supervised(run).replace('.transaction(', '.beginTransaction(')}`,
+    ],
+  ])('by an editor fix if it has a caller, where %s', (_, code) => {
+    expect(offersOf(code, 'program.ts', /send-retry/)).toEqual([
+      {
+        summary:
+          'editor: Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+        output: code.replace(RETRY, 'await tx.send(m);'),
+      },
+    ]);
+  });
+
+  it('by a suggestion where the entry point returns the error', () => {
+    expect(offer(`${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()')}`)).toEqual([
+      'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+    ]);
+  });
+
+  it.each([
+    ['a caller carries on with the producer', `${KAFKAJS}\n${calledWith('')}`],
+    ['the producer is only disconnected', `${KAFKAJS}\n${calledWith('await producer.disconnect()')}`],
+    ['only some errors replace it', `${KAFKAJS}\n${calledWith('if (library.isBad(m)) producer = make()')}`],
+    ['a consumer delivers the record again', `${KAFKAJS}\n${consumed(run)}`],
+    ['unknown callers cannot replace it', `${KAFKAJS}\n${run}`],
+    [
+      'Platformatic keeps it',
+      `${PLATFORMATIC}\n${calledWith('').replace('.transaction(', '.beginTransaction(')}`,
+    ],
+    [
+      'a producer of unknown origin is kept',
+      `declare const producer, undo;\n${calledWith('').replaceAll('send(m)', "send({ topic: 't', messages: m })")}`,
+    ],
+  ])('not at all where %s', (_, code) => {
+    expect(offer(code)).toEqual([]);
+  });
+
+  it("by an editor fix where the producer is the caller's", () => {
+    const code = `${KAFKAJS}\n${inTransaction(RETRY, "producer: import('kafkajs').Producer, m")}`;
+
+    expect(offer(code)).toEqual([
+      'Remove the retry, and send once. A timeout will now fail the call. Check that every caller replaces the producer after a failed send.',
+    ]);
+  });
+
+  it('not at all where the retry also waits for a full queue', () => {
+    const retry = (code: string): string =>
+      `${CONFLUENT}\n${inTransaction(`for (;;) { try { await tx.send(m); break; } catch (e) { if (e.code !== ErrorCodes.${code} && e.code !== ErrorCodes.ERR__MSG_TIMED_OUT) throw e; } }`)}`;
+
+    expect(offer(retry('ERR__QUEUE_FULL'))).toEqual([]);
+    expect(offer(retry('ERR__TIMED_OUT'))).toEqual([
+      'Remove the retry, and send once. A timeout will now fail the call.',
+    ]);
+  });
 });

@@ -1,6 +1,9 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { describe } from 'vitest';
 import { noUnguardedAbort } from '../../../../src/rules/no-unguarded-abort.js';
 import { kafkajs } from '../../../harness/client-preludes.js';
+import { KAFKAJS } from '../../../harness/fix-preludes.js';
+import { itFixesOnly } from '../../../harness/fixes/variations.js';
+import { RuleTester } from '../../../harness/rule-tester.js';
 
 const SEND = 'await producer.send(record);';
 const COMMIT = 'await producer.commitTransaction();';
@@ -185,4 +188,21 @@ export const publish = async (messages, console) => {
       errors: [{ messageId: 'unguarded' }],
     },
   ],
+});
+
+describe('guarding an abort', () => {
+  const program = (caller: string): string => `${KAFKAJS}
+    async function place(m) {
+      const tx = await producer.transaction();
+      try { await tx.send(m); } catch (error) { await tx.abort(); throw error; }
+      await tx.commit();
+    }
+    export async function run(m) {
+      try { await place(m); } catch (error) { ${caller} throw error; }
+    }`;
+
+  itFixesOnly('no-unguarded-abort', program, {
+    suggested: [[`console.error(error);`]],
+    unsafe: [[`if (error.type === 'INVALID_PRODUCER_EPOCH') await producer.disconnect();`]],
+  });
 });

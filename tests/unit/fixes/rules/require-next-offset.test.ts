@@ -1,6 +1,11 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { describe, expect, it } from 'vitest';
 import { requireNextOffset } from '../../../../src/rules/require-next-offset.js';
 import { confluent, kafkajs, rdkafka } from '../../../harness/client-preludes.js';
+import { KAFKAJS } from '../../../harness/fix-preludes.js';
+import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.js';
+import { messagesOf } from '../../../harness/lint.js';
+import { afterFirstOffer, offersOf } from '../../../harness/offered.js';
+import { RuleTester } from '../../../harness/rule-tester.js';
 
 new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
   valid: [],
@@ -224,4 +229,104 @@ export async function publish({ topic, partition, message }) {
       ],
     },
   ],
+});
+
+it('names the condition of an editor fix that adds one to an offset', () => {
+  const code = `import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['kafka:9092'] });
+const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+await kafka.consumer({ groupId: 'orders' }).run({
+  autoCommit: false,
+  async eachBatch({ batch: { topic, partition, messages } }) {
+    const tx = await producer.transaction();
+    const partitions = [{ partition, offset: messages[0].offset }];
+    await tx.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions }] });
+    await tx.commit();
+  },
+});`;
+
+  expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toBe(
+    'editor: Add one to the offset. Check that this is always the offset of a processed record.',
+  );
+});
+
+it('leaves it to the editor to add one in a helper that only logs its offset', () => {
+  const code = `import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['kafka:9092'] });
+const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+export async function save(topic, partition, offset) {
+  console.info(offset);
+  const tx = await producer.transaction();
+  await tx.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset }] }] });
+  await tx.commit();
+}
+await kafka.consumer({ groupId: 'orders' }).run({
+  autoCommit: false,
+  eachMessage: ({ topic, partition, message }) => save(topic, partition, message.offset),
+});`;
+
+  expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toMatch(/^editor/);
+});
+
+describe('adding one to an offset', () => {
+  const program = (work: string, offset = 'offset'): string => `${KAFKAJS}
+    const at = (tx, offset, message) =>
+      tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions: [{ partition: 0, offset: ${offset} }] }] });
+    ${inSupervisedTransaction(`await library.handle(message); ${work}`, '{ message }')}`;
+
+  itFixesOnly('require-next-offset', program, {
+    suggested: [
+      [`await at(tx, message.offset);`],
+      [`await at(tx, o.messages[o.messages.length - 1].offset);`],
+    ],
+    unsafe: [
+      [`await at(tx, o.messages[0].offset);`],
+      [`if (o.a) await at(tx, message.offset); else await at(tx, String(BigInt(message.offset) + 1n));`],
+      [`await at(tx, 0, message);`, `message.offset + 1`],
+      [`await at(tx, 0, message);`, `message.offset + 2`],
+      [`await at(tx, 0, message);`, `message?.offset`],
+      [`await at(tx, 0, message); await at(tx, 0, { offset: o.next });`, `message.offset`],
+    ],
+  });
+});
+
+it('does not convert an offset that is a BigInt already', () => {
+  const topics = `[{ topic: 't', partitions: [{ partition: 0, offset: String(BigInt(message.offset)) }] }]`;
+  const code = `${KAFKAJS} ${inSupervisedTransaction(`await library.handle(message); await tx.sendOffsets({ consumerGroupId: 'g', topics: ${topics} });`, "{ message }: import('kafkajs').EachMessagePayload")}`;
+
+  expect(afterFirstOffer(code, messagesOf(code, 'program.ts')[0])).toContain(
+    'offset: String(BigInt(message.offset) + 1n)',
+  );
+});
+
+describe('adding one to an offset that may be a position', () => {
+  const HANDLED = 'await library.handle(message);';
+  const sent = (offset: string): string =>
+    `await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions: [{ partition: 0, offset: ${offset} }] }] });`;
+  const program = (work: string): string =>
+    `${KAFKAJS}\n${inSupervisedTransaction(work, '{ batch, message }')}`;
+
+  itFixesOnly('require-next-offset', program, {
+    suggested: [[HANDLED + sent('message.offset')], [HANDLED + sent('(message.offset + 1).toString()')]],
+    unsafe: [
+      // Nothing shows that the record is done with.
+      [sent('message.offset')],
+      [`try { await library.handle(message); } catch { ${sent('message.offset')} }`],
+      [`const [oldest] = batch.messages; ${sent('oldest.offset')}`],
+      [HANDLED + sent('(message.offset + 1 /* the next one */).toString()')],
+    ],
+  });
+  itFixesOnly(
+    'require-next-offset',
+    (other) => `import type { EachMessagePayload, Transaction } from 'kafkajs';
+      export class Positions {
+        async #store(tx: Transaction, at) { console.info(at.value); ${sent('at.offset')} }
+        async done(tx: Transaction, { message }: EachMessagePayload) { await this.#store(tx, message); }
+        ${other}
+      }`,
+    {
+      suggested: [['']],
+      unsafe: [['async resumeAt(tx: Transaction, offset) { await this.#store(tx, { offset }); }']],
+    },
+  );
 });

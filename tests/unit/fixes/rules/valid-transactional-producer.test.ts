@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { validTransactionalProducer } from '../../../../src/rules/valid-transactional-producer.js';
 import { offersOf } from '../../../harness/offered.js';
 import { RuleTester } from '../../../harness/rule-tester.js';
-import { validTransactionalProducer } from '../../../../src/rules/valid-transactional-producer.js';
 
 new RuleTester().run('fixes of valid-transactional-producer', validTransactionalProducer, {
   valid: [],
@@ -88,4 +88,15 @@ it.each([
     export const begin = () => producer.transaction();`;
 
   expect(offersOf(code, 'app.js', /valid-transactional/)[0]?.summary).toBe(summary);
+});
+
+it.each([
+  ['id: string', /^unsafe: Set `maxInFlightRequests: 1`/],
+  ['id?: string', /^none/],
+  ['id: string | undefined', /^none/],
+])('adds a setting only if the producer always has an id: %s', (parameter, summary) => {
+  const code = `import { Kafka } from 'kafkajs';
+export const begin = (${parameter}) => new Kafka({}).producer({ idempotent: true, transactionalId: id }).transaction();`;
+
+  expect(offersOf(code, 'a.ts', /transactional-producer/)[0]?.summary).toMatch(summary);
 });

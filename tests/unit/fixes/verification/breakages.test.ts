@@ -1,8 +1,7 @@
-/* Changes in code that is handed its client. */
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { project } from '../../../harness/temporary-project.js';
 import { offersOf } from '../../../harness/offered.js';
+import { project } from '../../../harness/temporary-project.js';
 
 it.each([
   ['Kafka', /^unsafe: Remove the retry, and send once\. A timeout will now fail the call\.$/],
@@ -24,23 +23,4 @@ export async function publish(kafka: ${type}, transactionalId, messages) {
   const cwd = project({ 'package.json': '{ "dependencies": { "kafkajs": "2" } }', 'publish.ts': code });
 
   expect(offersOf(code, path.join(cwd, 'publish.ts'), /send-retry/, cwd)[0]?.summary).toMatch(summary);
-});
-
-it.each([
-  ['{ "kafkajs": "2" }', /send once\. A timeout will now fail the call\.$/],
-  ['{}', /If the client is Confluent's, check .* full local queue/],
-])('mentions a full queue only if the client may have one: %s', (dependencies, summary) => {
-  const code = `
-export async function publish(producer, messages) {
-  const tx = await producer.transaction();
-  try {
-    try { await tx.send({ topic: 'orders', messages }); } catch { await tx.send({ topic: 'orders', messages }); }
-    await tx.commit();
-  } catch {
-    process.exit(1);
-  }
-}`;
-  const cwd = project({ 'package.json': `{ "dependencies": ${dependencies} }`, 'publish.js': code });
-
-  expect(offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd)[0]?.summary).toMatch(summary);
 });

@@ -3,7 +3,13 @@
 import * as parser from '@typescript-eslint/parser';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { ChangedText, inserted, removed, replaced, type Change } from '../../../../src/fixes/editing/change.js';
+import {
+  ChangedText,
+  inserted,
+  removed,
+  replaced,
+  type Change,
+} from '../../../../src/fixes/editing/change.js';
 import { changesKeptCode } from '../../../../src/fixes/verification/kept-syntax.js';
 import type { Source } from '../../../../src/support/syntax/estree.js';
 import { lastSource, messagesOf } from '../../../harness/lint.js';

@@ -1,8 +1,9 @@
 /* The tier of a repair in a function that other code calls. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { project } from '../../../harness/temporary-project.js';
+import { offerBeside } from '../../../harness/fixes/first-offer.js';
 import { offersOf } from '../../../harness/offered.js';
+import { project } from '../../../harness/temporary-project.js';
 
 const PARTS = {
   send: 'await tx.send(record);',
@@ -158,4 +159,26 @@ it.each([
   const recovery = `if (error.name === 'KafkaJSConnectionError') ${PARTS.recovery}`;
 
   expect(offerFor({ recovery }, caller)).toMatch(summary);
+});
+
+it.each([
+  ['publish({}).catch(() => process.exit(1));', /^editor: .*callers in other files/],
+  ['setInterval(() => publish({}).catch(console.error), 10);', /^none: Removing the retry is not enough/],
+  ['export const place = (record) => publish(record);', /^none: Removing the retry is not enough/],
+])('removes the resend of a kept producer only if its caller exits: %s', (caller, summary) => {
+  const files = { 'main.js': `import { publish } from './publish.js';\n${caller}` };
+
+  expect(
+    offerBeside(files, '', 'try { await tx.send(record); } catch { await tx.send(record); }', 'throw error;')
+      ?.summary,
+  ).toMatch(summary);
+});
+
+it('ranks a change no higher when a caller that retries moves to another file', () => {
+  const work = 'try { await tx.send(record); } catch { await tx.send(record); }';
+  const main =
+    "import { publish } from './publish.js';\nexport const place = (record) => publish(record).catch(() => publish(record));";
+
+  expect(offerBeside({}, '', work)?.summary).toMatch(/^unsafe/);
+  expect(offerBeside({ 'main.js': main }, '', work)?.summary).toMatch(/^editor/);
 });

@@ -1,8 +1,8 @@
 // A fix that changes which error a consumer's handler throws can make the consumer deliver a record again.
-
 import { expect, it } from 'vitest';
-import { KAFKAJS } from '../../../harness/twins.js';
+import { kafkajs } from '../../../harness/client-preludes.js';
 import { offersOf } from '../../../harness/offered.js';
+import { KAFKAJS } from '../../../harness/twins.js';
 
 const handler = (body: string): string => `async ({ message }) => {
   const tx = await producer.transaction();
@@ -49,4 +49,61 @@ it('keeps the unsafe fix if the handler throws the same error as before', () => 
   expect(summaryOf(inConsumer(aroundCommit(GUARDED)), 'no-abort-after-commit')).toBe(
     'unsafe: Move the commit after the `try`. The process must still exit if the producer breaks.',
   );
+});
+
+// No change makes a consumer exit, or lets it repeat its output.
+
+const consuming = (handler: string, after = ''): string =>
+  kafkajs(`
+await new Kafka({}).consumer({ groupId: 'g' }).run({
+  autoCommit: false,
+  async eachMessage({ topic, partition, message, heartbeat }) {
+    const partitions = [{ partition, offset: String(BigInt(message.offset) + 1n) }];
+    const tx = await producer.transaction();
+    try {
+      await tx.send({ topic: 'out', messages: [{ value: message.value.toString() }] });
+      await heartbeat();
+      await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic, partitions }] });
+      await tx.commit();${after}
+    } catch (error) {
+      await tx.abort();
+      ${handler}
+    }
+  },
+});`);
+
+it.each(['throw error;', 'console.error(error);'])(
+  'adds no exit to a handler that ends with %s',
+  (handler) => {
+    const code = consuming(handler);
+    const offers = [/no-abort-after-commit/, /recoverable-path/].flatMap((rule) =>
+      offersOf(code, 'a.js', rule),
+    );
+
+    expect(offers).not.toEqual([]);
+    expect(offers.filter(({ output }) => output.includes('process.exit'))).toEqual([]);
+  },
+);
+
+it('moves the commit where nothing can fail after it', () => {
+  const offers = offersOf(
+    consuming('throw error;', ' console.info(topic);'),
+    'a.js',
+    /no-abort-after-commit/,
+  );
+
+  expect(offers).toMatchObject([
+    { summary: expect.stringMatching(/^\w+: Move the commit after the `try`/) as string },
+  ]);
+});
+
+it.each([
+  'await notify(message);',
+  'notify(message);',
+  'await heartbeat();',
+  'await (hooks.done ?? (() => {}))(message);',
+])('changes nothing where an error after the commit would deliver the record again: %s', (work) => {
+  expect(offersOf(consuming('throw error;', ` ${work}`), 'a.js', /no-abort-after-commit/)).toMatchObject([
+    { summary: 'none: An error after the commit would make the consumer repeat its output.' },
+  ]);
 });
