@@ -23,7 +23,7 @@ import {
   statementsBefore,
 } from '../../editing/statements.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
-import { onlyAbortsAndLogs } from './conditional-abort.js';
+import { onlyAbortsAndLogs } from './skippable-abort.js';
 
 export function abortIfRequired(context: FixContext, commit: TSESTree.Node): Candidate<'checkActive'>[] {
   const { sourceCode, finding, analysis } = context;

@@ -28,7 +28,8 @@ import { doesOnly, PASSIVE } from '../../effects.js';
 import { hasOtherFailures } from '../../preconditions/failures.js';
 import { alwaysThrows, isUnguarded, safetyOfReaching } from '../../preconditions/handlers.js';
 import { abortIfRequired } from './commit-callback.js';
-import { conditionalAbort, lateAbortOf, onlyAbortsAndLogs } from './conditional-abort.js';
+import { conditionalAbort } from './conditional-abort.js';
+import { skippableAbortOf, onlyAbortsAndLogs } from './skippable-abort.js';
 import { wholeHandler, type WholeHandlerIds } from './whole-handler.js';
 
 type MessageIds = 'moveCommit' | 'checkActive' | 'rethrowEnded' | 'resumeCommit' | WholeHandlerIds;
@@ -118,7 +119,7 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
     {
       change: movedAfter(context.sourceCode, attempt, statement),
       messageId: 'moveCommit',
-      applicability: lateAbortOf(context)?.applicability ?? SAFE,
+      applicability: skippableAbortOf(context)?.applicability ?? SAFE,
     },
   ];
 }

@@ -7,7 +7,8 @@ import { limited, type Candidate, type FixContext } from '../../candidate.js';
 import { rethrown } from '../../editing/rethrow.js';
 import { statementsAfterAbort } from '../../preconditions/after-abort.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
-import { abortOnlyIf, handlerOf, lateAbortOf } from './conditional-abort.js';
+import { abortOnlyIf, handlerOf } from './conditional-abort.js';
+import { skippableAbortOf } from './skippable-abort.js';
 
 export type WholeHandlerIds = 'checkActiveAndRethrow' | 'resumeAndRethrow';
 
@@ -19,7 +20,7 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
   const abortAfterCommit =
     swallowed &&
     reported.find((other) => other.kind === 'abort-after-commit' && handlerOf(other) === handler);
-  const abort = abortAfterCommit && lateAbortOf({ ...context, finding: abortAfterCommit });
+  const abort = abortAfterCommit && skippableAbortOf({ ...context, finding: abortAfterCommit });
   if (!abort || (finding !== abortAfterCommit && finding !== swallowed)) return [];
 
   const { test, resumes } = abort.condition;
