@@ -1,4 +1,9 @@
-/* Tells a package's factory from a function that may return one producer to several callers. */
+/*
+ * Tells a package's factory from a function that may return one producer to several callers:
+ *
+ *   export const createProducer = (settings) => new Producer(settings);
+ *   export const getProducer = (settings) => (shared ??= new Producer(settings));
+ */
 import { dirname } from 'node:path';
 import { readSource } from '../../analysis/project/file-system.js';
 import { splitSpecifier } from '../../analysis/project/resolution/manifest.js';

@@ -80,7 +80,7 @@ class FailingLoop {
     // No send has succeeded, so a path may leave only by a `break` that leads to a `throw`.
     const allBreak = leaving.every(({ exit }) => exit && this.#jumps(exit, T.BreakStatement));
     if (!allBreak || !this.#throwAfterLoop(leaving)) return undefined;
-    // A restart belongs only after a failed send.
+    // A restart belongs only after a failed send, not after `if (isPaused) continue;` before the send.
     return repeating.every((path) => path.hasFailed) ? repeating : undefined;
   }
 

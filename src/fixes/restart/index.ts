@@ -58,6 +58,7 @@ const CONDITIONS = [
 
 /** A restart is automatic only if this file shows all the code that can reach its producer. */
 function safetyForProducer(context: FixContext, { producer, begin }: Retry): Applicability {
+  // A `class Bus { beginTransaction() { … } }` of this file may not behave like Java's producer.
   if (implementsBegin(context.sourceCode)) return OWN_PRODUCER;
   // An added `await` delays the send past a caller's next step, as in `publish(buffer); buffer.length = 0`.
   if (!isAwaited(begin)) return DELAYS_SEND;
@@ -72,7 +73,7 @@ export function withRestart(given: FixContext): Unnamed[] {
   const context = { ...given, mayGuess: () => true };
   const retry = retryOf(context);
   if (!retry || !CONDITIONS.every((holds) => holds(context, retry))) return [];
-  // Here a wrong guess could lose the record, so a guess makes the restart a suggestion.
+  // After the send, `logger.info()` could be any call that throws. A guess makes the restart a suggestion.
   if (!onlyLogsAfterSend(given, retry)) return [];
 
   const change = restartEdits(context.sourceCode, retry);

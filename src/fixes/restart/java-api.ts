@@ -1,6 +1,6 @@
 /*
- * A restart calls two methods of the producer, so the producer must have them, with the Java client's
- * meaning.
+ * A restart adds `producer.abortTransaction()` and `producer.beginTransaction()`. The producer must have
+ * both, with the Java client's meaning, and `producer` must still name it where they are added.
  */
 import {
   BOUNDARIES,
@@ -55,7 +55,7 @@ export function hasJavaApi(context: FixContext, retry: Retry): boolean {
   );
 }
 
-/** Whether a call fits the Java API, unlike `release()`, `producer?.send(…)` or `commitTransaction(5000)`. */
+/** Whether a call fits the Java API, unlike `release()`, `p?.send(…)` or `commitTransaction(5000)`. */
 export function isJavaCall(call: TSESTree.CallExpression): boolean {
   const name = calledMethod(call)?.name ?? '';
   if (!METHODS.includes(name) || isRenamedAbort(name)) return false;

@@ -1,4 +1,7 @@
-/* Lists the calls of a function, and what they pass, if no other code can call it. */
+/*
+ * Lists the calls of a function, and what they pass, if no other code can call it. The restart uses them to
+ * find out which producers and records the parameters of `publish(producer, record)` can hold.
+ */
 import { parse } from 'node:path';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { referencesTo } from '../../support/syntax/function-references.js';

@@ -37,7 +37,7 @@ function rejectsUnlessAbortable({ analysis }: FixContext, resend: TSESTree.Node)
 export function lastFailureRejects(context: FixContext, { send, resend, handler, code }: Retry): boolean {
   const { sourceCode } = context;
   const fn = enclosingFunction(send) ?? sourceCode.ast;
-  // The function must commit by itself. A caller that commits may also do so after a failure, in a `finally`.
+  // The function must commit by itself. A caller might commit after a failure too, in a `finally`.
   const following = [send, resend].flatMap(statementsAfter);
   if (!following.some((statement) => operationsIn(context, statement).includes('commit'))) return false;
 
@@ -51,12 +51,14 @@ export function lastFailureRejects(context: FixContext, { send, resend, handler,
   const finalizers = tries.flatMap(({ finalizer }) => finalizer ?? []);
   const sendsOrCommits = (node: TSESTree.Node): boolean =>
     operationsIn(context, node).some((operation) => operation === 'commit' || operation === 'send');
+  // `catch { await producer.send(deadLetter); await producer.commitTransaction(); }` commits without it.
   if ([...outerHandlers, ...finalizers].some(sendsOrCommits)) return false;
   // `finally { return; }` would drop the error.
   if (exitsOf(finalizers).some(({ type }) => type !== T.ThrowStatement)) return false;
 
   const catching = outerHandlers.filter((clause) => !alwaysRejects(sourceCode, clause));
   if (catching.length === 0) return true;
-  // A handler around the whole retry may end some errors. The analysis shows which.
+  // A handler around the whole retry may abort and return, but only after an abortable error:
+  //   catch (e) { if (!isAbortable(e)) throw e; await producer.abortTransaction(); return false; }
   return catching.every((clause) => contains(clause.parent, code)) && rejectsUnlessAbortable(context, resend);
 }

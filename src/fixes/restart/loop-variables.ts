@@ -1,4 +1,7 @@
-/* Evaluates expressions over the counters and flags of a retry loop. Any other value is unknown. */
+/*
+ * Evaluates expressions such as `++attempt > MAX_ATTEMPTS` or `!isSent` for failing-loop.ts. It knows the
+ * counters and flags of a retry loop, and constants. Any other value is unknown.
+ */
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isAbsentValue, isLoop } from '../../support/syntax/node-kinds.js';

@@ -1,4 +1,9 @@
-/* The abort of a restart must discard nothing but the failed send, because only that send is repeated. */
+/*
+ * The abort of a restart must discard nothing but the failed send, because only that send is repeated. Here a
+ * restart before the second `send(order)` would lose the audit record:
+ *
+ *   await producer.send(audit); try { await producer.send(order); } catch { await producer.send(order); }
+ */
 import { JAVA_BEGIN } from '../../clients/java-methods.js';
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -89,6 +94,7 @@ function mayUseProducer(context: FixContext, retry: Retry, node: TSESTree.Node):
   if (node === send || node === resend || !mayDo(context, node, 'unknown')) return false;
   if (node.type === T.CallExpression && isPromiseCall(sourceCode, node)) return false;
 
+  // `audit(producer)` gets the producer directly. A helper of this file may pass it on, or call `onRetry()`.
   const references = [...aliasesOf(sourceCode, producer), ...holdersOf(context, producer, node)];
   return (
     references.some((reference) => contains(node, reference)) ||
@@ -125,7 +131,10 @@ function callsParameter(context: FixContext, call: TSESTree.Node): boolean {
   return base === unwrapped(call.callee) || isAwaited(call) || discardOf(wrapped(call)) !== undefined;
 }
 
-/** Whether other code in the file sends without a begin of its own, and so may join this transaction. */
+/**
+ * Whether other code in the file sends without a begin of its own, and so may join this transaction:
+ *   setInterval(() => producer.send(heartbeat), 1000);
+ */
 function hasStraySend(context: FixContext, { send, resend, producer }: Retry): boolean {
   const { sourceCode, analysis } = context;
   return allNodesOf(sourceCode).some((call) => {
@@ -148,6 +157,7 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
  * Whether any code in the file aborts after its begin has failed. If such a call overlaps with the retry, its
  * begin is refused and it aborts this transaction. A third call could then begin its own, which the restart
  * would abort. Every begin counts, since a parameter may hold this producer.
+ *   try { await producer.beginTransaction(); … } catch { await producer.abortTransaction(); }
  */
 const abortsAfterFailedBegin = ({ analysis, sourceCode }: FixContext): boolean =>
   allNodesOf(sourceCode).some(

@@ -1,6 +1,7 @@
 /*
  * Lists every call on a producer that cannot leave its file. A variable, a `#private` field or a parameter
  * may hold it. Each of those may only have its methods called, or be passed to a function of the file.
+ * After `createLogger({ producer })` or `return producer`, unseen code may send into the transaction.
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { declaredFunction } from '../../support/syntax/function-references.js';

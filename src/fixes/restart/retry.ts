@@ -47,7 +47,7 @@ export function retryOf(context: FixContext): Retry | undefined {
   const shape = send === resend ? inLoop(context, send) : inHandler(context, send, resend);
   // A retry that contains the begin already starts a new transaction for each attempt.
   if (!begin || !shape || contains(shape.code, begin)) return undefined;
-  // A loop around the retry has sent other records in its earlier iterations.
+  // In `for (const record of records) { retry }`, the abort would discard the earlier records too.
   if (hasLoopAround(context, shape.code, begin)) return undefined;
   return { ...shape, begin, send, resend, producer: receiverOf(send) };
 }

@@ -1,6 +1,8 @@
 /*
  * The resend must carry every record of the failed send, because the restart discards those that were
- * written.
+ * written. This retry gets no restart:
+ *
+ *   try { await producer.send({ messages }); } catch { messages.shift(); await producer.send({ messages }); }
  */
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -49,6 +51,7 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
   if (!hasSameArguments(sourceCode, retry)) return false;
 
   const evaluated = evaluatedByEachAttempt(context, retry);
+  // `producer.send(queue.shift())` and `producer.send(nextRecord())` may give each attempt another record.
   const isRepeatable = (part: TSESTree.Node): boolean =>
     doesOnly(context, part, 'compute', 'log', 'record') &&
     !nodesIn(sourceCode, part).some((node) => mayDrainIterator(sourceCode, node));
@@ -59,6 +62,7 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
   const parts = reachableFrom(inputs, (input) =>
     inputsIn(sourceCode, initialiserOf(sourceCode, input)).filter((part) => enclosingFunction(part)),
   );
+  // `const messages = pending.values()` is empty after the first send.
   const holdsIterator = [...parts]
     .flatMap((part) => initialiserOf(sourceCode, part))
     .some((init) => nodesIn(sourceCode, init).some((node) => keepsIterator(context, node)));
@@ -73,9 +77,11 @@ export function sendsSameRecords(context: FixContext, retry: Retry): boolean {
   const isDuringRetry = (node: TSESTree.Node): boolean =>
     !isLocalToHelper(node) && mayRunDuring(context, retry, node);
 
+  // `record = fallback`, in the handler or in another function
   const references = inputs.flatMap((input) => referencesLike(sourceCode, input)).filter(isDuringRetry);
   if (references.some((node) => isAssigned(sourceCode, node))) return false;
 
+  // `const { messages } = record; messages.pop();`
   const aliases = [...parts].flatMap((part) => aliasesOf(sourceCode, part)).filter(isDuringRetry);
   return !aliases.some((node) => isMutated(node) || mayBeChangedByCallee(context, retry, node));
 }

@@ -1,4 +1,9 @@
-/* Finds a call that can act on the transaction of another function, because its own has begun none. */
+/*
+ * Finds a call that can act on the transaction of another function, because its own has begun none. Called
+ * during a retry, this one would send a record that the restart discards:
+ *
+ *   export const audit = (entry) => producer.send(entry);
+ */
 import { BOUNDARIES, JAVA_ABORT, JAVA_BEGIN, JAVA_COMMIT, JAVA_METHODS } from '../../clients/java-methods.js';
 import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';

@@ -117,7 +117,8 @@ function classifiesAbortError(question: Question, table: VariantTable): boolean 
   if (table.operation !== 'abort') return false;
   // `words` stands for a test that is known only by its name, as `isTimeout(error)` is.
   if (question.property !== 'words' && !isAboutKafka(question)) return false;
-  if (asksForFailedSend(question, table)) return false; // the test is meant for a send's error
+  // `error.code === ERR__MSG_TIMED_OUT` is meant for a send's error, and never true for an abort's.
+  if (asksForFailedSend(question, table)) return false;
   // An `instanceof` counts only with a class of KIP-1050, such as `ProducerFencedException`.
   return question.property !== 'instanceof' || isCanonicalName(String(question.expected));
 }

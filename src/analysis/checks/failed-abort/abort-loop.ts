@@ -35,8 +35,8 @@ export const abortLoop: Check = (context) => {
       for (const error of event.state.errors) {
         if (!error.table || relationOf(error, event) !== 'retry') continue;
         const final = finalAbortVariants(error.table);
-        // If no error of this abort can be resumed, a second abort is wrong whichever errors an undecided
-        // test lets through.
+        // librdkafka resumes an abort that has timed out, so `if (isTransient(error)) await abort()` may be
+        // right. With kafkajs, a second abort is wrong whichever errors such an unknown test lets through.
         const ignoredDoubts = final === error.table.raised ? DoubtReason.ErrorTest | STATE_TESTS : 0;
         for (const origin of certainOrAssumedOrigins(error, final, ignoredDoubts)) {
           suspects.push({ error, origin, abort: event.site });
@@ -48,11 +48,13 @@ export const abortLoop: Check = (context) => {
     },
     finish() {
       for (const { error, origin, abort } of suspects) {
-        // A flag may restrict an abort to the paths on which it is the first.
+        // A flag may restrict an abort to the paths on which it is the first:
+        //   catch (error) { if (!aborted.has(id)) await tx.abort(); throw error; }
         const mayBeFirst = [...firstAborts].some(({ at }) => at === abort.at);
         if (mayBeFirst && (origin.doubt?.reasons ?? 0) & STATE_TESTS) continue;
-        // Clean-up, as in a shared `catch`, is another call than the failed abort, and the first abort on
-        // some path. An abort behind a test that is never true (`assumedBranchOf`) was written as a retry.
+        // The abort in this `catch` is meant for the send's errors, and only happens to follow the other:
+        //   try { await tx.send(bid); if (isClosed()) await tx.abort(); … } catch { await tx.abort(); … }
+        // Behind `if (isAbortable(error))`, which is never true after an abort, it counts as a retry.
         const mayCleanUp = origin.site !== abort && firstAborts.has(abort) && !assumedBranchOf(origin);
         reportError(context, origin, {
           kind: 'abort-loop',

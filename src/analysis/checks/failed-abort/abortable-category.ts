@@ -37,13 +37,15 @@ export const abortableCategory: Check = (context) => {
       // The comparison must follow a failed abort, whose error a handler has caught.
       if (error?.table?.operation !== 'abort' || !has(error, Status.Caught)) return;
 
-      // Both sides are `producer-abortable`, so the comparison is true on this path.
+      // The application's `categoryOf` does return `producer-abortable` here. The second abort then runs, and
+      // abort-loop.ts reports it.
       if (abortableOperands > 1) {
         comparisons.set(site, undefined);
         return;
       }
 
-      // The category comes from the error only if the path has branched on that error.
+      // In `mode === 'producer-abortable'`, the other side is no category of the error. It is one only if the
+      // path has branched on that error.
       const origin = error.origins.find(
         ({ handler, choices }) => handler && isWithin(site, handler) && choices.length > 0,
       );
@@ -51,6 +53,7 @@ export const abortableCategory: Check = (context) => {
     },
     finish() {
       for (const [site, origin] of comparisons) {
+        // `if (categoryOf(error) === 'producer-abortable') console.warn(error)` repeats no abort.
         if (!origin || !hasSecondAbort(context.interpreter, origin, site)) continue;
         const withoutChoices = { ...origin, choices: [] };
         reportError(context, withoutChoices, {

@@ -48,6 +48,7 @@ export interface AbortHandling {
   readonly rethrowing: Map<Location, Set<Location | undefined>>;
 }
 
+/** Only a `mistake` is reported. */
 type Verdict =
   | { readonly is: 'mistake'; readonly origin: ErrorOrigin }
   | { readonly is: 'for-other-errors' }
@@ -63,8 +64,8 @@ const precedesAbortRetry = ({ site }: AbortableTest, { beforeRetry }: AbortHandl
   beforeRetry.has(userSite(site).caller?.at);
 
 /**
- * Whether a test is a harmless part of a general classifier. It is if no second abort follows, or if errors
- * that really occur lead to the second abort, which then resumes the first.
+ * Whether a test is a harmless part of a classifier, whose abortable branch is meant for other operations:
+ *   const kindOf = (e) => (e.isTxnRequiresAbort ? 'abortable' : e.isRetriable ? 'retriable' : 'fatal');
  */
 function isInHarmlessClassifier(
   interpreter: Interpreter,
@@ -77,16 +78,21 @@ function isInHarmlessClassifier(
 
   const isShared = otherOriginsOf(test).length > 0;
   const isInHelper = call !== test.site;
+  // `if (kindOf(error) === 'retriable') continue;` repeats the abort after a timeout, which resumes it.
   if (precedesAbortRetry(test, handling)) return isShared || isInHelper;
+  // `await producer.abort().catch((error) => { if (kindOf(error) === 'fatal') process.exit(1); })`
   return isShared && !hasSecondAbort(interpreter, origin, test.site);
 }
 
 export function verdictOn(interpreter: Interpreter, test: AbortableTest, handling: AbortHandling): Verdict {
   const origin = test.origins.get('abort');
+  // In `try { await (isAborting ? tx.abort() : tx.commit()); } catch …`, the test may be for the commit.
   if (!origin?.call || test.origins.size > 1) return { is: 'for-other-errors' };
 
   const others = otherOriginsOf(test);
   const isInSharedHandler = others.some(({ handler }) => handler?.at === origin.handler?.at);
+  // A retry helper serves the commit and the abort, and gives up after an abortable error:
+  //   catch (error) { if (error.name === 'TransactionAbortableException' || left === 0) throw error; }
   if (isInSharedHandler && handling.rethrowing.get(test.site.at)?.has(origin.handler?.at)) {
     return { is: 'for-other-errors' };
   }

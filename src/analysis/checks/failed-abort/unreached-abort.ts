@@ -1,6 +1,9 @@
 /*
- * An abort never raises an abortable error, so the engine never executes a handler's branch for one. This
- * file inspects the IR of the handler instead.
+ * An abort never raises an abortable error, so the engine never executes the second abort here:
+ *
+ *   await tx.abort().catch((error) => (isAbortable(error) ? tx.abort() : process.exit(1)));
+ *
+ * This file reads the instructions of such a handler instead, to tell what its branch would do.
  */
 import { JAVA_ABORT } from '../../../clients/java-methods.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
@@ -28,7 +31,7 @@ export function hasSecondAbort(
     .filter(({ at }) => contains(at, handler.at) || contains(handler.at, at))
     .flatMap(allInstructionsOf);
 
-  // The handler calls an abort, or the function through which the first abort was made.
+  // The handler calls `tx.abort()`, or the `rollBack()` through which the first abort was made.
   const calls = code.filter((instruction) => instruction.op === 'call');
   const callsToAbort = calls.filter((call) => abort.chain.some(({ at }) => at === call.at));
   const names = [...ABORTS, ...callsToAbort.flatMap(({ path }) => path.slice(-1))];
@@ -36,13 +39,13 @@ export function hasSecondAbort(
     return true;
   }
 
-  // A function between the handler and the test mentions an abort.
+  // The handler calls `decide(error)`, which has the test and mentions an abort.
   const helpers = test.chain
     .slice(handler.chain.length)
     .map(({ at }) => project.moduleOf(at.file)?.functions.findLast((fn) => contains(fn.at, at)));
   if (helpers.some((fn) => ABORTS.some((name) => fn?.names.has(name)))) return true;
 
-  // A loop around the handler repeats the abort, but not the begin.
+  // `for (;;) try { return await tx.abort(); } catch (error) { if (!isAbortable(error)) throw error; }`
   const leadsTo = (site: Site | undefined, place: Location): boolean =>
     site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
   const loops = code.filter((instruction) => instruction.op === 'repeat');

@@ -1,7 +1,8 @@
 /*
- * Identifies the aborts that only clean up. Such an abort is not reported:
+ * Identifies the aborts that only clean up. This one may follow a failed commit or abort. It is harmless and
+ * not reported, because the producer is given up, and the caller learns of the failure:
  *
- *   catch (error) { await tx.abort(); await producer.disconnect(); throw error; }
+ *   catch (error) { await tx.abort().catch(log); await producer.disconnect(); throw error; }
  */
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord, type Reaction } from '../../domain/errors.js';
@@ -14,7 +15,8 @@ import { appendTo } from '../../../support/multimap.js';
 
 /**
  * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the
- * client keeps the transaction open and does not mark errors as abortable.
+ * client keeps the transaction open and does not mark errors as abortable, as Confluent's does:
+ *   if (error.name !== 'KafkaJSTimeout') await producer.abort();
  */
 function needsAbort(error: ErrorRecord): boolean {
   if (error.table?.operation !== 'commit') return false;
@@ -26,13 +28,16 @@ function needsAbort(error: ErrorRecord): boolean {
   );
 }
 
-/** Whether the abort was unguarded, so that its error has taken the place of this one in an outer handler. */
+/**
+ * Whether the abort's error has taken the place of this one in an outer handler. After
+ * `catch (error) { await tx.abort(); throw error; }`, nobody learns that the commit may have succeeded.
+ */
 function isReplacedByAbortError({ state, site }: Exit, error: ErrorRecord): boolean {
   const abortErrorHandler = state.errors.find(({ table }) => table?.operation === 'abort')?.origins[0]
     ?.handler;
   const handler = error.origins[0]?.handler;
   if (!abortErrorHandler) return false;
-  // The abort is guarded: its error is caught inside the handler of this one.
+  // `await tx.abort().catch(log)` catches the abort's error inside the handler of this one.
   if (handler && isWithin(abortErrorHandler, handler)) return false;
 
   const abortsInHandler =
@@ -52,7 +57,7 @@ function reportsStatus(fates: Fates, exit: Exit, error: ErrorRecord): boolean {
   if (exit.kind !== 'return' || isReplacedByAbortError(exit, error)) return false;
   return error.origins.every((origin) => {
     const reactions = fates.effectsOf(origin);
-    // A `result` is what the entry point returns. Without one, the status went to a caller inside this run.
+    // `const status = await publish(record)` gets the `return 'failed'` inside the entry point.
     const isReturnedToKnownCaller =
       has(error, Status.Returned) && reactions.every(({ kind }) => kind !== 'result');
     return isReturnedToKnownCaller || reactions.some(reportsFailure);
@@ -71,16 +76,17 @@ export class CleanUpAborts {
     for (const error of errors) {
       if (!error.abort) continue;
       const isSurfaced = (surfacedAtExit(interpreter, exit) & error.bit) !== 0;
+      // `main().catch(() => process.exit(1))` ends the producer with the process.
       const needsNoRecovery =
         (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) || (isSurfaced && needsAbort(error));
-      // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown
-      // code, even if it goes no further.
+      // Once the producer is closed or replaced, it is enough that the error has reached a caller's handler,
+      // as in `publish(record).catch(console.warn)`, even if it goes no further.
       const reachesOtherCode = isSurfaced || error.recipient !== undefined;
       const isHandled =
         needsNoRecovery ||
         (has(error, Status.ClosedOrReplaced) && (reachesOtherCode || reportsStatus(fates, exit, error)));
-      // If the next call replaces the producer, the error itself must reach other code. `reportsStatus` would
-      // mistake the flag that triggers the replacement, such as `isBroken = true`, for such a report.
+      // After `catch (error) { isStale = true; await tx.abort().catch(log); throw error; }`, the next call
+      // replaces the producer. The `throw` is needed: `reportsStatus` would mistake the flag for a report.
       const isHandledLater = (): boolean =>
         reachesOtherCode && error.origins.every((origin) => fates.isReplacedLater(error, origin));
       appendTo(this.#verdicts, error.abort, () => isHandled || isHandledLater());

@@ -1,10 +1,11 @@
 /*
- * Tells a call that makes its records from its inputs from one that reads its work anew:
+ * For no-replay-after-commit: whether a function that is called again with the same arguments, after a failed
+ * commit, sends the same records. `publish` does, and is reported. `relay` may get other rows, and is not:
  *
  *   const publish = async (order) => emit(await registry.encode(id, order));
  *   const relay = async (shop) => emit(await db.pending(shop));
  *
- * Whatever a call awaits, or gets from a function without arguments, is new unless it looks like encoding.
+ * The sources of a record are all the values from which it is computed: here `order`, or the query's result.
  */
 import { reachableFrom } from '../../../support/work-list.js';
 import { wasInvalidated, type ErrorRecord } from '../../domain/errors.js';
@@ -36,8 +37,8 @@ export function sourcesOf(
 }
 
 /**
- * The sources of a send's records, without those that an argument already held when the heap was `earlier`.
- * `publish({ state: job.state })` reads the field again, and `publish(event)` does not.
+ * The sources that a second send has read again, and that may therefore have changed since the heap was
+ * `earlier`. `publish({ state: job.state })` reads the field again. `publish(event)` passes the old object.
  */
 export function valuesReadSince(event: OperationEvent, earlier: Heap): Value[] {
   const { interpreter, state, invocation } = event;
@@ -51,12 +52,15 @@ export function valuesReadSince(event: OperationEvent, earlier: Heap): Value[] {
 export const isElement = (value: Value): boolean =>
   value.kind === 'term' && ['element', 'index', 'part', 'entry'].includes(value.op);
 
-/** Whether the path has obtained a value since the error, so that the first call may have had another. */
+/** Whether a value was obtained after the error, so that the first call may have had another. */
 function isReadAnew({ interpreter }: OperationEvent, error: ErrorRecord, source: Term): boolean {
+  // `queue.shift()`, or the record that a consumer delivers
   if (source.op === 'taken' || source.op === 'consumed') return wasInvalidated(error, source);
-  // A `deep` term stands for one that is nested too deeply, and is named after that one's operator.
+  // A `deep` term replaces an expression that is too long to track, and may hide any of the other cases.
   if (source.op === 'deep') return source.name !== 'element' && wasInvalidated(error, source);
   if (source.op !== 'await' && source.op !== 'call') return false;
+  // `await db.pending(shop)` and `sensor.measure()` give new data. `await registry.encode(id, order)` and
+  // `clock.now()` only add to the same order, so a second commit would still duplicate it.
   const name = calleePathOf(interpreter, source).at(-1) ?? '';
   return wasInvalidated(error, source) && !isEncoded(interpreter, source) && !looksLikeStamp(name);
 }
@@ -74,6 +78,7 @@ function hasNewSource(
     [...call.inherited.values()].some((object) => contentsOf(object).includes(freshTerm));
   return (
     computed.some((source) => isReadAnew(event, error, source)) ||
+    // `await serializeJob(job)` is named like an encoder, but its body has `await db.idFor(job.type)`.
     computed.some(
       (source) => wasInvalidated(error, source) && isFetchedByEncoder(event.interpreter, source),
     ) ||
@@ -81,63 +86,79 @@ function hasNewSource(
   );
 }
 
-/** Whether a send's records derive from the inputs of a repeated call, and from nothing that may be new. */
-export function isMadeFrom(
-  event: OperationEvent,
+/**
+ * Whether the sources include a list from which the first call has removed its records. After
+ * `emit(queue.splice(0, 10))`, the second call gets the next ten.
+ */
+function readsDrainedList(
+  { interpreter, state }: OperationEvent,
   error: ErrorRecord,
-  call: Frame,
-  { data, counters }: Inputs,
+  sources: readonly Value[],
+  { data }: Inputs,
 ): boolean {
-  const { interpreter, state, payload = interpreter.values.undefined } = event;
-  // Records that contain the number of the attempt differ from call to call.
-  if (sourcesOf(event, payload, data).some((source) => counters.has(source))) return false;
-
-  const sources = sourcesOf(event, bodyOf(interpreter.values, event), data);
-  const computed = sources.filter((source): source is Term => source.kind === 'term' && !data.has(source));
-  if (hasNewSource(event, error, call, computed)) return false;
-
+  // Both calls must see the same list: an argument, a variable of the module, or a field of `this`.
   const outlivesCall = (value: Value): boolean =>
     data.has(value) ||
     interpreter.shared.has(value) ||
     state.get(value)?.isOpen === true ||
     hasFlag(value, Flag.Shared);
-  // The records come from a list that outlives the call, and `queue.shift()` or the like has changed it.
-  const isDrained = ({ op, args: [list] }: Term): boolean =>
-    op === 'removed' &&
-    list !== undefined &&
-    sources.includes(list) &&
-    !isElement(list) && // an element of the input, such as `rows[i]`, is not the queue
-    ownersOf(list).some(outlivesCall);
-  if (error.invalidated.some(isDrained)) return false;
+  return error.invalidated.some(
+    ({ op, args: [list] }) =>
+      op === 'removed' &&
+      list !== undefined &&
+      sources.includes(list) &&
+      !isElement(list) && // an element of the input, such as `rows[i]`, is not the queue
+      ownersOf(list).some(outlivesCall),
+  );
+}
 
-  // The records contain an input, other than a library that both calls use.
+/** Whether a send's records derive from the inputs of a repeated call, and from nothing that may be new. */
+export function isMadeFrom(event: OperationEvent, error: ErrorRecord, call: Frame, inputs: Inputs): boolean {
+  const { interpreter, payload = interpreter.values.undefined } = event;
+  const { data, counters } = inputs;
+  // In `(rows, attempt) => emit(rows[attempt])`, each call sends another record.
+  if (sourcesOf(event, payload, data).some((source) => counters.has(source))) return false;
+
+  const sources = sourcesOf(event, bodyOf(interpreter.values, event), data);
+  const computed = sources.filter((source): source is Term => source.kind === 'term' && !data.has(source));
+  if (hasNewSource(event, error, call, computed) || readsDrainedList(event, error, sources, inputs))
+    return false;
+
+  // The records contain an argument such as `order`. An imported library is no data, even as an argument.
   if (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined)) return true;
-  // A joined or summarised term hides its sources, except those that can change. If none of those is shared,
-  // the records are taken to come from the inputs.
+  // Where paths have merged, as after `if (isLarge) value = compress(value)`, a `join` hides the sources.
+  // They are taken to be the arguments, unless the records read a variable that other code assigns.
   const hasJoin = computed.some(({ op }) => op === 'join' || op === 'deep');
   return data.size > 0 && hasJoin && !sources.some((source) => hasFlag(source, Flag.Shared));
 }
 
 /**
- * Whether records that look the same have been fetched again: by a call such as `readFileSync(path)`, or by
- * an `await` in another attempt of a retry library. Such an `await` does not count if the records also hold a
- * whole parameter, as in `{ order, token: await getToken() }`, and no element of an awaited list.
+ * Whether the records hold a whole parameter, so that what else they hold only adds to the same event:
+ *   (order) => pRetry(async () => emit({ order, customer: await db.customer(order.customerId) }))
  */
+function repeatsParameter({ interpreter }: OperationEvent, body: Value): boolean {
+  const parts = partsOf(body);
+  // In `(site) => pRetry(async () => ship(site, await redis.lpop(site, 1000)))`, `site` only labels new rows.
+  const isAwaitedElement = (part: Value): boolean =>
+    isElement(part) && ownersOf(part).some((owner) => interpreter.awaited.has(owner));
+  if (parts.some(isAwaitedElement)) return false;
+  return [...wholeObjectsIn(interpreter, [body])].some(
+    (part) => nameIn(part, 'parameter') !== undefined && parts.includes(part),
+  );
+}
+
+/** Whether records that look the same as before may differ, because each attempt fetches them. */
 export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boolean {
   const { interpreter } = event;
   const body = bodyOf(interpreter.values, event);
-  const parts = partsOf(body);
-  const holdsWholeParameter =
-    [...wholeObjectsIn(interpreter, [body])].some(
-      (part) => nameIn(part, 'parameter') !== undefined && parts.includes(part),
-    ) &&
-    !parts.some((part) => isElement(part) && ownersOf(part).some((owner) => interpreter.awaited.has(owner)));
-  const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at) && !holdsWholeParameter;
+  const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at);
 
   return sourcesOf(event, body).some((source) => {
+    // `pRetry(async () => emit(await db.pending(shop)))`
     if (source.kind === 'term' && source.op === 'await') {
-      return isLibraryRetry && isReadAnew(event, error, source);
+      return isLibraryRetry && !repeatsParameter(event, body) && isReadAnew(event, error, source);
     }
+    // `emit(readFileSync(path))`, where each attempt has made that call
     return recomputationsOf(interpreter).get(source) === true && isFetched(interpreter, source);
   });
 }

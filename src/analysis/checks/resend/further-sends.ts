@@ -34,13 +34,17 @@ export class FurtherSends {
   /** Whether a send would also run if the failed call had succeeded. Final once all entry points have run. */
   alsoFollowsSuccess(send: Site, { loop, table }: ErrorRecord, { site }: ErrorOrigin): boolean {
     const iteratesOnSuccess = !loop || this.#onSuccessPath.has(loop);
+    // `while (cursor.isOpen()) { await tx.send(next()); await tx.sendOffsets(offsets).catch(log); }`
     if (table?.operation !== 'send') return iteratesOnSuccess;
-    // The failed send itself runs only after a failure, so there is no success to compare with.
+    // The failed send is itself in a `catch`. No path shows what follows its success, so nothing is reported.
     if (!this.#onSuccessPath.has(site)) return true;
 
-    // The failed send runs again. That is normal if it also runs twice when nothing fails.
+    // The failed send runs again, as it does for the next page when nothing fails:
+    //   while (cursor.hasNext()) await tx.send(await cursor.next()).catch(log);
     if (send === site) return this.#repeatedCalls.has(site.at) && iteratesOnSuccess;
-    // Another send is normal if a success reaches it, or if it is that repeated call with another caller.
+    // Another send follows in any case: `await tx.send(order).catch(log); await tx.send(audit());`. It may
+    // also be the same `tx.send()` in a helper such as `emit(record)`, reached from another call of that
+    // helper.
     return this.#onSuccessPath.has(send) || (send.at === site.at && this.#repeatedCalls.has(site.at));
   }
 }

@@ -12,19 +12,11 @@
  */
 import { RESEND } from '../../../taxonomy/index.js';
 import { DoubtReason } from '../../domain/doubts.js';
-import {
-  has,
-  newStatus,
-  Status,
-  variantsOf,
-  type ErrorRecord,
-  type ErrorOrigin,
-} from '../../domain/errors.js';
+import { has, Status, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { looksLikeRestart } from '../../name-guesses/recovery.js';
 import type { Site } from '../../domain/sites.js';
-import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
+import { Flag, hasFlag } from '../../domain/values.js';
 import { overlap, type VariantTable } from '../../domain/variants.js';
-import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
 import { retriableStateVariants, retriableVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { compareInTransaction, repeatsRaceLoser } from '../../kafka/records/record-comparison.js';
@@ -36,20 +28,15 @@ import type { SilenceReason } from '../silence-reason.js';
 import { FurtherSends } from './further-sends.js';
 import { divergence, outsideHelper, repetitionOf } from '../queries/report-sites.js';
 
-/**
- * An error status: the retry after a failed flush, sendOffsets or commit has tested a counter, flag or
- * collection, and so may skip the records that were already sent.
- */
-const MAY_RESUME = newStatus();
-
 /** The errors of an operation after which it is a mistake to send the same records again. */
 const resentVariants = (table: VariantTable): bigint =>
   variantsOfMistake(table, RESEND) | retriableStateVariants(table);
 
 /** The error origins of a failed send after which no record may be sent again. */
 function resentOrigins(error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
-  // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local
-  // queue, where nothing was sent.
+  // A test that the analysis cannot evaluate excuses a resend only if it may select a full local queue. The
+  // first send has then written nothing:
+  //   catch (error) { if (!error.message.includes('Queue full')) throw error; await producer.send(record); }
   const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
   const ignoredDoubts =
     DoubtReason.SharedFlag | DoubtReason.Progress | (mayBeFullQueue ? 0 : DoubtReason.ErrorTest);
@@ -67,8 +54,9 @@ const repeatedSendOrigins = (
     : [];
 
 /**
- * A call on the producer's holder that may have begun another transaction, as `manager.restartTransaction()`
- * may. After a timeout the name must say so, because a retry often calls `deps.sleep()` or `this.onRetry()`.
+ * An unknown call on the object that holds the producer. It may have begun another transaction:
+ *   catch { await link.restartTransaction(); await link.producer.send(record); }
+ * After a timeout the name must say so, because a retry often calls `deps.sleep()` or `this.onRetry()`.
  */
 function restartBefore(
   { fates }: CheckContext,
@@ -98,7 +86,8 @@ function reportFurtherSend(
   if (!error.table || !mayBeRetriedBySend(event, error)) return;
   if (relationOf(error, event) !== 'continuation') return; // a known retry, or another transaction
 
-  // An undecided test may select only the application's own errors, after which the transaction can go on.
+  // An unknown test may select only the application's own errors, after which the transaction can go on:
+  //   try { await tx.send(await encode(order)); } catch (e) { if (isInvalid(e)) await tx.send(raw); }
   const mayBeApplicationError = ({ doubt, handler }: ErrorOrigin): boolean =>
     ((doubt?.reasons ?? 0) & DoubtReason.ErrorTest) !== 0 &&
     handler !== undefined &&
@@ -121,8 +110,9 @@ function reportFurtherSend(
 }
 
 /**
- * Whether a send goes on with the transaction of a failed call. One that also follows a successful flush is
- * no retry.
+ * Whether a send goes on with the transaction of a failed call. A send that follows a flush whether or not
+ * that has failed is no retry:
+ *   await flush(500).catch(console.warn); producer.produce('orders', null, order);
  */
 function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
   if (!has(error, Status.Queued)) return relationOf(error, event) === 'continuation';
@@ -131,12 +121,10 @@ function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
   );
 }
 
-/**
- * Whether the records of a repeated send may be new: an index may continue where it stopped, or the next
- * input may produce a record that looks the same.
- */
+/** Whether a send that runs again after a failed flush, sendOffsets or commit may have new records. */
 function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
-  if (!payload || hasFlag(payload, Flag.Counter) || has(error, MAY_RESUME)) return true;
+  // In `for (; i < records.length; i++) await tx.send(records[i])`, a retry goes on where the index stopped.
+  if (!payload || hasFlag(payload, Flag.Counter)) return true;
   // In `for (const order of orders) await tx.send(PING)`, the same record is sent anew for the next input.
   return hasAdvanced(error) && payload.freshTerms.length === 0;
 }
@@ -182,7 +170,10 @@ function reportRepeatedRaceLoser({ interpreter, report }: CheckContext, event: O
 }
 
 export const resend: Check = (context) => {
-  /** The sends that repeat a fixed record even if nothing fails, as a loop that produces ten pings does. */
+  /**
+   * The sends that repeat a fixed record even if nothing fails. A failed flush is not why they run again:
+   *   for (let i = 0; i < 10; i++) { producer.produce('pings', null, PING); await flush(500).catch(log); }
+   */
   const repeatedWithoutFailure = new Set<Site>();
   const sends = new FurtherSends();
 
@@ -210,12 +201,6 @@ export const resend: Check = (context) => {
   return {
     repeated(state, loop) {
       sends.noteIteration(state, loop);
-    },
-    branched(state, test, { loopExit }) {
-      const testsProgress = test.kind !== 'constant' && hasFlag(test, PROGRESS | Flag.Shared);
-      if (loopExit || !testsProgress) return; // a loop's own test skips no records
-      const retried = errorsWhere(state, (error) => !!error.loop && !!failedCallAfterSends(error));
-      mark(state, retried, MAY_RESUME);
     },
     operation(event) {
       const { state, site, operation, payload } = event;

@@ -185,7 +185,7 @@ function safetyOfRunning(
     : ASSUMES_ABORT;
 }
 
-/** The tier of a rethrow above the rest of a handler, which must not skip `res.status(500).end()` or a log. */
+/** The tier of a rethrow above the rest of a handler. It must not skip `res.status(500).end()` or a log. */
 function safetyOfSkipping(
   context: FixContext,
   { param }: TSESTree.CatchClause,

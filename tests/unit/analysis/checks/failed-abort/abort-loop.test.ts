@@ -86,3 +86,20 @@ export async function run(source: { transaction(): Promise<Unit> }, job: (unit: 
     ),
   ]);
 });
+
+it.each([
+  ['', true],
+  ['if (!aborted.has(record.id))', false],
+])('reports an abort in a shared catch unless a flag may keep it the first: %s', (guard, isReported) => {
+  const code = `const aborted = new Set();
+    export async function publish(producer: import('kafkajs').Producer, record) {
+      const tx = await producer.transaction();
+      try {
+        await tx.send(record);
+        if (!isValid(record)) { aborted.add(record.id); await tx.abort(); return; }
+      } catch (error) { ${guard} await tx.abort(); throw error; }
+      await tx.commit();
+    }`;
+
+  expect(rulesIn(code, 'program.ts').includes('no-abortable-handling-around-abort')).toBe(isReported);
+});

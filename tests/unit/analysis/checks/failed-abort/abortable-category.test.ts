@@ -32,3 +32,15 @@ it("reports a second abort behind the taxonomy's category", () => {
 it('accepts that comparison if it leads to no second abort', () => {
   expect(lint(rollingBack("console.warn('abortable');"), 'a.js')).toEqual([]);
 });
+
+it.each([
+  ['a value that does not come from the error', "'application-recoverable'", []],
+  ['a category that is abortable', "(error.retriable ? 'producer-abortable' : 'other')", ['ended']],
+])('does not report the comparison of %s', (_name, category, others) => {
+  const code = `/** @param {import('kafkajs').Transaction} tx */
+    export async function rollBack(tx) {
+      await tx.abort().catch((error) => (${category} === 'producer-abortable' ? tx.abort() : process.exit(1)));
+    }`;
+
+  expect(lint(code, 'a.js').map(({ messageId }) => messageId)).toEqual(others);
+});

@@ -142,3 +142,20 @@ it('knownFalse: a list that is emptied before the offsets are retried', () => {
 
   expect(mainRulesIn(program(untilOffsetsAreSent(sends)))).toContain(RESEND);
 });
+
+it.each([
+  ['link.onRetry()', true],
+  ['link.restartTransaction()', false],
+])('reports other records after a timeout unless a restart may precede them: %s', (call, isReported) => {
+  const code = `export async function add(link, record) {
+    await link.producer.beginTransaction();
+    try { await link.producer.send(record); } catch (error) {
+      if (error.name !== 'TimeoutException') throw error;
+      await ${call};
+      await link.producer.send(await reload(record));
+    }
+    await link.producer.commitTransaction();
+  }`;
+
+  expect(messagesOf(code, 'program.ts').some(({ ruleId }) => ruleId?.endsWith(RESEND))).toBe(isReported);
+});
