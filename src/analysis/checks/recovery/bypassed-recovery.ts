@@ -12,12 +12,12 @@
  *   catch (error) { producer = await connectProducer(); throw error; }
  */
 import { reportError, type Check } from '../check.js';
-import { isClosed, suspectsOf } from './recovery-suspects.js';
+import { suspectsOf } from './recovery-suspects.js';
 
 export const bypassedRecovery: Check = (context) => ({
   finish() {
     const suspects = suspectsOf(context);
-    for (const suspect of suspects.all.filter((kept) => !isClosed(kept))) {
+    for (const suspect of suspects.all) {
       const { origin, recovered } = suspect;
       // The `return` without `await` through which this operation's error skips a `catch` that recovers.
       const bypass = suspects.bypasses.byOperation.get(origin.site);

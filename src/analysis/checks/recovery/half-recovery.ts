@@ -18,7 +18,7 @@
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import { creationSiteOf, type Value } from '../../domain/values.js';
+import { creationSiteOf } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { lastingVariants } from '../../kafka/errors/effects.js';
 import { isOnProducer } from '../../kafka/errors/error-relations.js';
@@ -35,7 +35,6 @@ interface Suspect {
   readonly origin: ErrorOrigin;
   readonly begin: Site;
   readonly defect: Defect;
-  readonly producer: Value;
 }
 
 /**
@@ -52,12 +51,10 @@ function isFollowed({ interpreter, producer, client }: OperationEvent, error: Er
 export const halfRecovery: Check = (context) => {
   const { interpreter, fates } = context;
   const suspects: Suspect[] = [];
-  const initialised = new Set<Value>();
 
   function noteIfBroken(event: OperationEvent, error: ErrorRecord): void {
-    const { operation, state, site, producer, runner } = event;
-    // A runner replaces its producer by itself.
-    if (operation !== 'begin' || runner || !error.table || !has(error, Status.ClosedOrReplaced)) return;
+    const { operation, state, site, producer } = event;
+    if (operation !== 'begin' || !error.table || !has(error, Status.ClosedOrReplaced)) return;
 
     const defect = defectAt(event, error);
     // Judge only if nothing else has failed on the path.
@@ -66,12 +63,11 @@ export const halfRecovery: Check = (context) => {
     const origins = certainOrigins(error, lastingVariants(error.table));
     // If the value stands for several producers, as in a pool, this begin may get a working one.
     if (origins.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
-    for (const origin of origins) suspects.push({ error, origin, begin: site, defect, producer });
+    for (const origin of origins) suspects.push({ error, origin, begin: site, defect });
   }
 
   return {
     operation(event) {
-      if (event.operation === 'init') initialised.add(event.producer);
       for (const error of event.state.errors) if (has(error, Status.Caught)) noteIfBroken(event, error);
     },
     nextCall(event, errors) {
@@ -79,9 +75,7 @@ export const halfRecovery: Check = (context) => {
       for (const error of errors) noteIfBroken(event, error);
     },
     finish() {
-      for (const { error, origin, begin, defect, producer } of suspects) {
-        // A listener has a path of its own: `producer.on('ready', () => producer.initTransactions(done))`.
-        if (defect === 'uninitialised' && initialised.has(producer)) continue;
+      for (const { error, origin, begin, defect } of suspects) {
         const broken = { ...origin, mask: fates.variantsLeftWith(defect, error, origin) };
         // Other paths complete the recovery from each of these errors.
         if (broken.mask === 0n) continue;

@@ -19,9 +19,7 @@ import type { CheckReport } from '../check.js';
 
 /** Turns the report of a producer's reuse into one about the handler that caught an unknown error before. */
 export function handlerReportOf(report: CheckReport): CheckReport | undefined {
-  const { detail, swallowedBy, onlyLogsAndResponds, client, operation, call, origin, producer } = report;
-  // `failed-abort` means that the handler has a recovery, which is skipped only if its abort fails.
-  if (detail === 'failed-abort') return undefined;
+  const { swallowedBy, onlyLogsAndResponds, client, operation, call, origin, producer } = report;
   if (!swallowedBy || !onlyLogsAndResponds || !origin?.call) return undefined;
   // The message is about unknown errors, so one of those must take this path.
   if (!overlap(origin.mask, unknownVariants(origin.call.table))) return undefined;

@@ -3,9 +3,10 @@
  * to begin on it.
  */
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import { entrySiteOf } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import type { Interpreter } from '../../engine/interpreter.js';
+import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import type { Observer } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/errors/error-relations.js';
 import type { Fates } from './fates/fates.js';
@@ -22,6 +23,12 @@ export interface Kept {
 
 const isKeptByHandler = (error: ErrorRecord): boolean =>
   has(error, Status.Caught) && !has(error, Status.ClosedOrReplaced);
+
+/** Whether the exiting entry point has created an error's producer. Its next call may then create another. */
+function isCreatedInCall({ site }: Exit, { producer }: ErrorRecord): boolean {
+  const creation = producer.kind === 'term' ? producer.site : undefined;
+  return creation !== undefined && entrySiteOf(creation) === entrySiteOf(site);
+}
 
 export class KeptErrors {
   readonly #kept = new Map<ErrorRecord, Kept>();
@@ -46,8 +53,8 @@ export class KeptErrors {
   }
 
   readonly observer = {
-    operation: ({ operation, runner, state, producer }) => {
-      const error = operation === 'begin' && !runner ? soleError(state) : undefined;
+    operation: ({ operation, state, producer }) => {
+      const error = operation === 'begin' ? soleError(state) : undefined;
       if (error && isKeptByHandler(error) && isOnProducer(error, producer)) {
         this.#noteReuse(error);
       }
@@ -61,19 +68,18 @@ export class KeptErrors {
     exit: (exit) => {
       const error = soleError(exit.state);
       if (!error || has(error, Status.Replaced) || this.#kept.has(error)) return;
-      const { lifetimes } = this.fates;
       // A function that is given an open transaction leaves the producer to its caller.
-      if (exit.entry.isInTransaction || !lifetimes.mayRunAgain(exit, error)) return;
+      if (exit.entry.isInTransaction || !this.fates.lifetimes.mayRunAgain(exit, error)) return;
 
-      if (has(error, Status.ClosedOrReplaced) || !lifetimes.isFoundAgain(exit, error)) {
+      if (has(error, Status.ClosedOrReplaced) || isCreatedInCall(exit, error)) {
         this.#unconfirmed.add(error);
       }
       this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
     },
-    nextCall: ({ operation, producer, runner }, errors) => {
-      // Not a reuse by the program: a runner's own begin, or that of a queue's worker, whose error goes to
+    nextCall: ({ operation, producer }, errors) => {
+      // Not a reuse by the program: the begin of a queue's worker, whose error goes to
       // the code that added the task.
-      if (operation !== 'begin' || runner || behaviourOf(this.interpreter.entry).passesErrorsOn) {
+      if (operation !== 'begin' || behaviourOf(this.interpreter.entry).passesErrorsOn) {
         return;
       }
       for (const error of errors) {

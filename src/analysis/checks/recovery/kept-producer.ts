@@ -85,10 +85,9 @@ export const keptProducer: Check = (context) => {
         });
       }
     },
-    nextCall({ operation, producer, runner, session, site }, errors) {
-      // Skip a runner, which replaces its own producer, and a producer that is an argument, since the next
-      // call may get another.
-      if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.origins[0]?.site)) return;
+    nextCall({ operation, producer, session, site }, errors) {
+      // Skip a producer that is an argument, since the next call may get another.
+      if (operation !== 'begin' || isArgument(producer, errors[0]?.origins[0]?.site)) return;
       // A producer that is still closed, or was replaced and not connected again, is left to
       // half-recovery.ts.
       if (session.isClosed || session.renewal === 'done') return;

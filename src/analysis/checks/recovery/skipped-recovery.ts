@@ -25,7 +25,6 @@ import { union } from '../../domain/values.js';
 import { isSubset, overlap, without } from '../../domain/variants.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { variantsOfMistake } from '../../kafka/errors/effects.js';
-import { isModelCode } from '../../project/project.js';
 import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import { divergence, functionAround } from '../queries/report-sites.js';
 import type { Recovery } from './fates/recoveries.js';
@@ -45,9 +44,7 @@ function skippedBy(suspect: Suspect): Recovery[] {
   // The unknown error may recover on other paths, and this path may then be infeasible. It is reported only
   // if it compares a counter, as in `if (++failures > 3)`, because both sides of such a test really occur.
   const reachedBySuspect = recoveriesOf(suspect);
-  const maySuspectRecover = reachedBySuspect.some(
-    ({ site, handler }) => origin.doubt !== undefined || isWithin(site, handler),
-  );
+  const maySuspectRecover = reachedBySuspect.some(({ site, handler }) => isWithin(site, handler));
   if (maySuspectRecover && !has(error, Status.Counted)) return [];
 
   // Only errors that need a new producer, or get one, count as listed. Exiting on a configuration error is
@@ -56,12 +53,13 @@ function skippedBy(suspect: Suspect): Recovery[] {
   const listed = without(table.raised, origin.mask) & needingRecovery;
   const alwaysRecovered = without(listed, keptVariants);
 
-  return [...recovered.bySite.values()].filter((recovery) => {
-    // If the unknown error recovers on some paths, a listed error must recover on all to be treated better.
-    const favoursListed = overlap(recovery.mask, alwaysRecovered);
-    if (reachedBySuspect.includes(recovery)) return favoursListed && recovery.handler === origin.handler;
-    return maySuspectRecover ? favoursListed : overlap(recovery.mask, listed);
-  });
+  // If the unknown error recovers on some paths, a listed error must recover on all to be treated better.
+  return [...recovered.bySite.values()].filter((recovery) =>
+    overlap(
+      recovery.mask,
+      maySuspectRecover || reachedBySuspect.includes(recovery) ? alwaysRecovered : listed,
+    ),
+  );
 }
 
 /**
@@ -121,10 +119,8 @@ function reportSkip(context: CheckContext, skip: Skip): void {
 export const skipsOf = oncePer((context: CheckContext): Skip[] => {
   const suspects = suspectsOf(context);
   return suspects.all.flatMap((suspect) => {
-    // A handler that does not test the error lists nothing, and one in a library model is not the user's.
-    const skipped = skippedBy(suspect).filter(
-      ({ handler }) => suspects.branchesIn(handler, suspect) && !isModelCode(handler.at),
-    );
+    // A handler that does not test the error lists nothing.
+    const skipped = skippedBy(suspect).filter(({ handler }) => suspects.branchesIn(handler, suspect));
     const isConfirmed = skipped.length > 0 && suspects.confirm(suspect, suspect.recovered);
     return isConfirmed ? skipped.map((recovery) => ({ ...suspect, recovery })) : [];
   });

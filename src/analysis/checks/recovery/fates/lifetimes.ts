@@ -2,8 +2,6 @@
 import { addTo } from '../../../../support/multimap.js';
 import type { ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
-import { entrySiteOf } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
 import type { Value } from '../../../domain/values.js';
 import { functionsIn } from '../../../engine/calls/reached-code.js';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
@@ -13,9 +11,6 @@ import type { Exit, Interpreter, Invocation } from '../../../engine/interpreter.
 import type { IrFunction } from '../../../ir/instructions.js';
 import type { Creation, Observer, OperationEvent } from '../../../kafka/events.js';
 import { exportedBy, outliving } from '../../queries/exits.js';
-
-const isInMap = ({ heap }: State, producer: Value): boolean =>
-  [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
 
 export class Lifetimes implements Observer {
   /**
@@ -82,18 +77,5 @@ export class Lifetimes implements Observer {
   /** Whether a producer is exported, or used by several entry points. Final once all of them have run. */
   isShared(producer: Value): boolean {
     return exportedBy(this.interpreter).has(producer) || (this.#users.get(producer)?.size ?? 0) > 1;
-  }
-
-  /** Whether the state at an exit is enough to show that the next call gets the same producer. */
-  isFoundAgain(exit: Exit, { producer, table }: ErrorRecord): boolean {
-    const { entry, state, site } = exit;
-    const creation = producer.kind === 'term' ? producer.site : undefined;
-    // A producer that this entry point has not created existed before the call, and so outlasts it.
-    if (!creation || entrySiteOf(creation) !== entrySiteOf(site)) return true;
-    // A function that creates its producer creates another one on its next call, unless it looks in a cache
-    // first. That is assumed for a route or the like, after a failed connect, and for a producer in a `Map`.
-    const mayLookItUp =
-      behaviourOf(entry).repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
-    return mayLookItUp && outliving(this.interpreter, exit).has(producer);
   }
 }

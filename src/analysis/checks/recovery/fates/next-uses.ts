@@ -48,10 +48,6 @@ function nextUsesOf(error: ErrorRecord, uses: readonly ProducerUse[]): readonly 
   return inOwnNextCall.length > 0 ? inOwnNextCall : deciding;
 }
 
-/** A reuse on the path of another error counts only if that path has no doubt. */
-const isCertainReuse = (use: ProducerUse, error: ErrorRecord): boolean =>
-  isReuse(use) && (use.error === error || !use.origin.doubt);
-
 /** The variants that are recovered from on the other side of a test, or on any path through a handler. */
 function variantsRecoveredBeside(branch: RecoveryBranch, uses: readonly ProducerUse[]): bigint {
   if (branch.kind === 'limit') return 0n; // `failures >= 5` recovers too late
@@ -111,7 +107,7 @@ export function recoversBeforeReuse(
 ): 'yes' | 'may' | 'no' {
   // Only the uses that come next can be a reuse or a recovery. All paths are searched for alternatives.
   const nextUses = nextUsesOf(error, uses);
-  const reuses = nextUses.filter((use) => isCertainReuse(use, error));
+  const reuses = nextUses.filter(isReuse);
   if (reuses.length > 0) return reuses.every((reuse) => isAvoidable(reuse, origin, uses)) ? 'may' : 'no';
   const safeVariants = recoveredVariants(nextUses, hasStored) | refusedVariants(nextUses, uses);
   return isSubset(origin.mask, safeVariants) ? 'yes' : 'no';

@@ -63,8 +63,7 @@ export function mayBeRefusal(error: ErrorRecord): boolean {
 
 /** Whether an operation after a close or a replacement gets a producer that works, or will never run. */
 export function completesRecovery(event: OperationEvent, error: ErrorRecord): boolean {
-  // A call that a transaction runner makes is not the program's own recovery.
-  if (event.runner || !has(error, Status.ClosedOrReplaced)) return false;
+  if (!has(error, Status.ClosedOrReplaced)) return false;
   if (event.operation !== 'begin') return isRenewal(event);
   return !defectAt(event, error) || hasAskedToStop(event.state, error);
 }
