@@ -1,39 +1,38 @@
 /*
  * Says what becomes of the producer after an error. One path cannot show that: a listener, the next call or
  * another path through an undecided test may recover. The checks, the notes, `explain` and the fixes ask
- * here. An ESLint restriction keeps them from reading a path's reactions or its `STOPPED` mark themselves.
+ * here, so that they cannot disagree. The other files of this folder each observe one kind of evidence, and
+ * `fateAcrossPaths` combines them. "The fate of a producer" in architecture.md has a worked example.
  */
 import { DoubtReason } from '../../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.js';
-import { contentsOf, type HeapObject } from '../../../domain/heap.js';
 import { looksLikeProducerRecovery, looksLikeRestart } from '../../../name-guesses/recovery.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import { fieldNameOf, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
+import { fieldNameOf, ownersOf, type Value } from '../../../domain/values.js';
 import { isSubset, without } from '../../../domain/variants.js';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
-import { isArgument } from '../../../engine/entry-points/invoke.js';
-import { failureListenersOf } from '../../../engine/entry-points/workers.js';
 import type { Entry, Exit, Interpreter } from '../../../engine/interpreter.js';
 import { refillsOf } from '../../../engine/collections/queues.js';
 import { reactionsTo } from '../../../engine/errors/reactions.js';
 import { STOPPED, stoppingCallsOf } from '../../../engine/entry-points/second-call.js';
 import type { IrFunction } from '../../../ir/instructions.js';
-import { mayBeTested } from '../../../ir/uses.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { isOnProducer } from '../../../kafka/errors/error-relations.js';
 import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
 import { callerInBaseClass } from './base-class-callers.js';
 import { CloseWatchers } from './close-watchers.js';
+import { Endings, fateAtExit } from './endings.js';
 import { FailureSignals } from './failure-signals.js';
 import { FatalAborts } from './fatal-aborts.js';
-import { isKeptAfterCall, type Ending, type Fate, type ExplainedFate } from './fate.js';
+import { isKeptAfterCall, type Fate, type ExplainedFate } from './fate.js';
 import { Lifetimes } from './lifetimes.js';
 import { isRecoveryInTime, recoversBeforeReuse, variantsWhere } from './next-uses.js';
 import {
   eventsAfter,
   silenceReasonFor,
   holderCallsAfter,
+  isTested,
   possibleExitAfter,
   recoveryOf,
 } from './path-effects.js';
@@ -44,28 +43,13 @@ import { Reconnects } from './reconnects.js';
 import { recoveringTaskCallerIn } from './task-callers.js';
 import { UnseenEffects } from './unseen-effects.js';
 
-/** A generator is not executed. It may close each producer that it has yielded, and yield a new one. */
+/** The generator in `for await (const producer of producers())`. It may yield new ones. */
 function generatorOf(producer: Value): IrFunction | undefined {
   for (const owner of ownersOf(producer)) {
     if (owner.kind === 'closure' && owner.fn.isGenerator) return owner.fn;
   }
   return undefined;
 }
-
-/**
- * Whether a path has taken a producer out of a shared list, as `idle.pop()` does, and nothing holds it now.
- */
-function wasTakenFromPool(state: State, producer: Value): boolean {
-  const holds = (object: HeapObject | undefined): boolean => contentsOf(object).includes(producer);
-  const holders = [...state.shared].filter(([, object]) => holds(object));
-  return (
-    holders.length > 0 &&
-    holders.every(([address, { kind }]) => kind === 'list' && !holds(state.get(address))) &&
-    ![...state.heap.values()].some(holds)
-  );
-}
-
-const isNextBegin = ({ time, kind }: ProducerUse): boolean => time === 'next-call' && kind === 'reuses';
 
 const isImmediateStop = ({ time, kind }: ProducerUse): boolean => time === 'at-once' && kind === 'stops';
 
@@ -74,10 +58,6 @@ function storesFlagOrError({ kind, value }: Reaction): boolean {
   if (kind !== 'store' || !value) return false;
   return value.kind === 'constant' ? typeof value.value === 'boolean' : value.taint !== 0;
 }
-
-/** Whether an effect gives the error to a parameter, as `next(error)` does. */
-const passesErrorToParameter = ({ callee, value }: Reaction): boolean =>
-  Boolean(callee && value?.taint && nameIn(untyped(callee), 'parameter'));
 
 /** Its answers about all paths are final once all entry points have run. */
 export class Fates {
@@ -94,6 +74,8 @@ export class Fates {
 
   readonly lifetimes: Lifetimes;
   readonly unseenEffects: UnseenEffects;
+  readonly fateAtExit = fateAtExit;
+  readonly deferEnding: Endings['defer'];
   /** These get the events of an entry point's first call only. */
   readonly observers: readonly Observer[];
   /** This one gets the events of the second call too. */
@@ -108,6 +90,9 @@ export class Fates {
     this.#readiness = new ReadinessFlags(interpreter);
     this.lifetimes = new Lifetimes(interpreter);
     this.unseenEffects = new UnseenEffects(interpreter);
+    this.deferEnding = new Endings(interpreter, this.lifetimes, this.#uses, (error, origin) =>
+      this.fateAcrossPaths(error, origin),
+    ).defer;
     this.observers = [
       this.#aborts,
       this.#watchers.observer,
@@ -169,7 +154,8 @@ export class Fates {
   }
 
   /**
-   * Code that the error's path does not execute, and that may recover.
+   * Code that the error's path does not execute, and that may recover. Each line asks about one kind, whose
+   * file or function shows an example.
    *
    * @param event - An event that the failure emits, and whose listener is assumed to recover.
    */
@@ -212,19 +198,6 @@ export class Fates {
     return recoveryOf(state, error) ?? (isOnProducer(error, producer) ? 'kept' : undefined);
   }
 
-  /** The fate as far as one path shows it when it leaves its entry point. */
-  fateAtExit({ state, kind, entry, site }: Exit, error: ErrorRecord): Fate {
-    // An error that is thrown out of the top level ends the process too.
-    if (kind === 'exit' || (kind === 'throw' && entry.kind === 'module')) return 'exits';
-
-    const recovery = recoveryOf(state, error);
-    if (recovery) return recovery;
-    if (kind !== 'throw') return 'kept';
-
-    if (isArgument(error.producer, site)) return 'returned';
-    return wasTakenFromPool(state, error.producer) ? 'discarded' : 'kept';
-  }
-
   /**
    * The fate of a producer that one path seems to keep, in the light of all the other paths.
    *
@@ -237,8 +210,8 @@ export class Fates {
   ): ExplainedFate {
     const { interpreter } = this;
     const recovers = this.#recovers(error, origin);
-    // If the path itself has closed or replaced the producer, `yes` only means that the next call has another
-    // one. That one may not work, for example because it is never connected.
+    // After `await producer.close(); producer = create();`, `yes` only means that the next call has another
+    // producer. That one may not work, for example because it lacks its `initTransactions()`.
     const isSureToRecover = recovers === 'yes' && !has(error, Status.ClosedOrReplaced);
     if (isSureToRecover || recovers === 'may') {
       const silenceReason = this.#laterRecovery(origin);
@@ -278,26 +251,14 @@ export class Fates {
 
   /** Whether a failure sets a flag such as `hasFailed`, or stores its error, and some code tests that. */
   #setsTestedFlag(origin: ErrorOrigin): boolean {
-    return this.effectsOf(origin).some((effect) => storesFlagOrError(effect) && this.#isTested(effect.site));
+    return this.effectsOf(origin).some(
+      (effect) => storesFlagOrError(effect) && isTested(this.interpreter, effect.site),
+    );
   }
 
-  #isTested({ at }: Site): boolean {
-    return mayBeTested(at, this.interpreter.project.moduleOf(at.file)?.functions ?? []);
-  }
-
-  /** Whether all that a failure leads to is a log, a metric, a response or an abort. */
+  /** Whether all that a failure leads to is a log, a metric, a response or an abort. An exit is more. */
   onlyLogsAndResponds(origin: ErrorOrigin): boolean {
-    const { unseenEffects } = this;
-    const effects = this.effectsOf(origin);
-    if (unseenEffects.isDeclaredRecovery(origin) || unseenEffects.hasUnexplainedEffect(origin)) return false;
-    if (this.#uses.after(origin).some(isImmediateStop)) return false;
-
-    // The only writes allowed are those of a response, such as `ctx.status = 500`, if no code tests them.
-    const stores = effects.filter(({ kind }) => kind === 'store');
-    if (stores.length > 0 && !unseenEffects.areResponse(stores)) return false;
-    if (stores.some(({ site }) => this.#isTested(site))) return false;
-
-    return !effects.some(passesErrorToParameter);
+    return this.unseenEffects.onlyLogsAndResponds(origin) && !this.#uses.after(origin).some(isImmediateStop);
   }
 
   /** Whether the next call gets a new producer, or is refused because of the failure. */
@@ -323,69 +284,12 @@ export class Fates {
     );
   }
 
-  /**
-   * What has become of the producer when a path exits. Call this at the exit, and call the function that it
-   * returns once all entry points have run.
-   */
-  deferEnding(exit: Exit, error: ErrorRecord): () => Ending {
-    const { interpreter, lifetimes } = this;
-    const { entry } = exit;
-    const fate = this.fateAtExit(exit, error);
-    const isLocal = fate !== 'exits' && fate !== 'replaced' && lifetimes.isLocal(exit, error.producer);
-    const whyNoReuseIsKnown = this.#deferWhyNoReuseIsKnown(exit, error);
-    const isStopping = this.isStopping(exit.state);
-    const silenceReasonOf = (origin: ErrorOrigin): SilenceReason | undefined =>
-      silenceReasonAt(isStopping && stoppingCallsOf(interpreter).get(origin.site), 'stops') ??
-      this.silenceReasonOf(error, origin) ??
-      (entry.kind === 'module' ? undefined : whyNoReuseIsKnown(origin));
-
-    return () => {
-      // Nobody else has a producer that this call has made for itself. If it closes that producer, the next
-      // call makes a new one, which amounts to a replacement.
-      if (isLocal && !lifetimes.isShared(error.producer)) {
-        return { fate: fate === 'closed' ? 'replaced' : 'discarded' };
-      }
-      if (fate === 'returned') return { fate, silenceReasonOf: whyNoReuseIsKnown };
-      // A closed producer needs a silence reason only if the entry point is known to run again, like a route.
-      if (fate === 'closed' && behaviourOf(entry).repeats) return { fate, silenceReasonOf };
-      if (fate !== 'kept') return { fate };
-
-      const mayRecoverLater = error.origins.every((origin) =>
-        this.silenceReasonOf(error, origin, isKeptAfterCall),
-      );
-      return { fate, mayRecoverLater, silenceReasonOf };
-    };
-  }
-
-  /** Returns a function that says why no later call is known to get the producer of an exit, if none is. */
-  #deferWhyNoReuseIsKnown(
-    exit: Exit,
-    error: ErrorRecord,
-  ): (origin: ErrorOrigin) => SilenceReason | undefined {
-    const { interpreter } = this;
-    const { entry } = exit;
-    const mayRunAgain = this.lifetimes.mayRunAgain(exit, error);
-    const listener = silenceReasonAt(
-      failureListenersOf(interpreter).get(interpreter.coverage.current),
-      'failure-listener',
-    );
-
-    return (origin) => {
-      if (!behaviourOf(entry).repeats) return listener ?? silenceReasonAt(origin.begin, 'unknown-callers');
-      if (!mayRunAgain) return undefined; // there is no later call, so nothing needs explaining
-      if (this.#uses.after(origin).some(isNextBegin)) return undefined; // the reuse is known
-      return silenceReasonAt(origin.begin ?? origin.site, 'lost-producer');
-    };
-  }
-
   /** Whether a path has stopped a server, a timer or a consumer, so that there may be no further call. */
   isStopping({ marks }: State): boolean {
     return (marks & STOPPED) !== 0;
   }
 
-  /**
-   * Whether the handler only sets a flag or the like, and the next call replaces the producer because of it.
-   */
+  /** Whether the next call replaces the producer because of the failure: `if (isBroken) await renew()`. */
   isReplacedLater(error: ErrorRecord, origin: ErrorOrigin): boolean {
     const isGivenUp =
       this.#nextCallDoes('replaces', error, origin) || this.#nextCallDoes('closes', error, origin);
@@ -402,7 +306,8 @@ export class Fates {
    * not completed on any path.
    */
   variantsLeftWith(defect: Defect, { producer }: ErrorRecord, origin: ErrorOrigin): bigint {
-    // A closed producer refuses the next transaction. That is harmless if the program recovers from it then.
+    // A closed producer refuses the next transaction. That is harmless if the handler then replaces it:
+    //   if (error.name !== 'KafkaJSProtocolError') cached = undefined; await producer.disconnect();
     const isOnlyClosed = defect === 'closed' || defect === 'reconnected';
     if (isOnlyClosed && this.#uses.recoversFromRefusal(producer)) return 0n;
     const completes = ({ kind, error }: ProducerUse): boolean =>
@@ -423,8 +328,8 @@ export class Fates {
   /**
    * One of the effects from {@link effectsOf} that may tell other code about a failure.
    *
-   * @param error - If it is given, two kinds of write do not count: one that refills a queue, and one whose
-   *   value a success leaves too, as with `isBusy = false`.
+   * @param error - If it is given, two kinds of write do not count: one that puts records back, as
+   *   `jobs = batch.concat(jobs)` does, and one that a success makes too, such as `isBusy = false`.
    * @param ignoresResult - Whether a returned status does not count either.
    */
   failureSignalOf(

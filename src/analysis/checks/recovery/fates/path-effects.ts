@@ -1,4 +1,8 @@
-/* Tells what a single path has done about its error: its calls, its events, and a close or a replacement. */
+/*
+ * Tells what a single path has done about its error: its calls, its events, and a close or a replacement.
+ * fates.ts combines these answers with those about other paths. A reaction is an effect that only a failure
+ * leads to: an unknown call, a shared write or a returned value.
+ */
 import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
 import { sharedAddresses } from '../../../domain/reachability.js';
@@ -10,6 +14,7 @@ import { emissionAt, isRecoveredByListener } from '../../../engine/calls/recover
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/errors/reactions.js';
+import { mayBeTested } from '../../../ir/uses.js';
 import { listenersOf } from '../../../models/events.js';
 import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
 import { waitersOf } from '../../../models/promises.js';
@@ -55,6 +60,10 @@ export function eventsAfter(interpreter: Interpreter, origin: ErrorOrigin): Reac
   );
 }
 
+/** Whether some code may test what a write has stored. */
+export const isTested = ({ project }: Interpreter, { at }: Site): boolean =>
+  mayBeTested(at, project.moduleOf(at.file)?.functions ?? []);
+
 /**
  * Whether a shared variable or field that the path has written is null or undefined, as after
  * `this.producer = null` in code that creates its producer on demand.
@@ -73,9 +82,7 @@ export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replac
   return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
 }
 
-/**
- * How a reaction may tell other code of a failure. If that code is known, the silence reason points to it.
- */
+/** How a reaction may tell other code of a failure. The reason points to that code if it is known. */
 export function silenceReasonFor(
   interpreter: Interpreter,
   origin: ErrorOrigin,

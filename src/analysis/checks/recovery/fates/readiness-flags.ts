@@ -1,6 +1,6 @@
 /*
  * Finds the flags that are set only once a new producer is ready. A failed connect leaves such a flag as it
- * was, so the next call creates another producer:
+ * was, so the next call creates another producer, and fates.ts does not count the failed one as kept:
  *
  *   if (isHealthy) return;
  *   producer = kafka.producer(settings);
@@ -13,9 +13,9 @@ import { entrySiteOf, type Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import type { Value } from '../../../domain/values.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
-import { mayBeTested } from '../../../ir/uses.js';
 import type { Observer } from '../../../kafka/events.js';
 import { isBefore } from '../../queries/report-sites.js';
+import { isTested } from './path-effects.js';
 
 /** Its answers are final once all entry points have run. */
 export class ReadinessFlags implements Observer {
@@ -44,7 +44,7 @@ export class ReadinessFlags implements Observer {
         entrySiteOf(store) === entrySiteOf(connect) &&
         isBefore(connect, store) &&
         !this.#afterFailure.get(connect)?.has(store) &&
-        mayBeTested(store.at, this.interpreter.project.moduleOf(store.at.file)?.functions ?? []),
+        isTested(this.interpreter, store),
     );
   }
 }

@@ -1,5 +1,6 @@
 /*
- * Sorts the effects of a failure whose consequences the analysis does not see:
+ * Classifies the unknown calls and shared writes that follow a failure. The analysis cannot see what they
+ * lead to, so results/runs/failures.ts and fates.ts go by these roles:
  *
  *   restartApplication();  // counts as a recovery, as does a function that the setting `surface` lists
  *   callback(error);       // tells the caller, as a rethrow does
@@ -28,6 +29,7 @@ import { reactionsTo } from '../../../engine/errors/reactions.js';
 import { instructionsOf, isCalledForEffect } from '../../../ir/uses.js';
 import type { Observer } from '../../../kafka/events.js';
 import { functionAround } from '../../queries/report-sites.js';
+import { isTested } from './path-effects.js';
 
 /** Whether unknown code has made a function from the caller's callback, as `once(callback)` does. */
 const wrapsCallback = (callee: Value): boolean =>
@@ -63,6 +65,10 @@ function isHarmlessCall(
   return onlyComputes === true;
 }
 
+/** Whether an effect gives the error to a parameter, as `next(error)` does. */
+const passesErrorToParameter = ({ callee, value }: Reaction): boolean =>
+  Boolean(callee && value?.taint && nameIn(untyped(callee), 'parameter'));
+
 const isHttpErrorStatus = (value: unknown): boolean =>
   typeof value === 'number' && value >= 400 && value < 600;
 
@@ -75,14 +81,14 @@ interface Recipient {
 
 /** Its answers are final once all entry points have run. */
 export class UnseenEffects {
-  /** By the site of the operation. */
+  /** For each failed operation, the code that receives its error. */
   readonly #recipients = new Map<Site, Recipient[]>();
   /**
    * The unknown calls by role: an `answer` tells the caller, a `response` is named like an HTTP response, and
    * a `recovery` is one by its name or by the settings.
    */
   readonly #calls = new Map<'answer' | 'response' | 'recovery', Set<Site>>();
-  /** By the site of the operation: the calls and writes after its failure that neither log nor answer. */
+  /** For each operation, the calls and writes after its failure that neither log nor answer. */
   readonly #unexplained = new Map<Site, Set<Site>>();
   /** The calls and writes that a success has too. */
   readonly #onSuccessPath = new Set<Site>();
@@ -157,16 +163,25 @@ export class UnseenEffects {
     return this.#sitesAfter(origin).some((site) => recoveries?.has(site) === true || this.#isListed(site));
   }
 
-  /** Whether the failure leads to an unknown call or a shared write that is no log, metric or response. */
-  hasUnexplainedEffect({ site }: ErrorOrigin): boolean {
-    return [...(this.#unexplained.get(site) ?? [])].some((effect) => !this.#onSuccessPath.has(effect));
+  /** Whether all that a failure leads to is a log, a metric, a response or an abort. */
+  onlyLogsAndResponds(origin: ErrorOrigin): boolean {
+    const unexplained = [...(this.#unexplained.get(origin.site) ?? [])];
+    if (unexplained.some((site) => !this.#onSuccessPath.has(site))) return false;
+    if (this.isDeclaredRecovery(origin)) return false;
+
+    const effects = reactionsTo(this.interpreter, origin);
+    const stores = effects.filter(({ kind }) => kind === 'store');
+    return (stores.length === 0 || this.#areResponse(stores)) && !effects.some(passesErrorToParameter);
   }
 
-  /** Whether some writes set an error status on the request's own objects, and no flag for a middleware. */
-  areResponse(stores: readonly Reaction[]): boolean {
+  /**
+   * Whether some writes only set an error status, as `ctx.status = 500` does. A middleware may recover after
+   * `ctx.state.error = error`, after a flag, or after any write that some code tests.
+   */
+  #areResponse(stores: readonly Reaction[]): boolean {
     const constants = stores.map(({ value }) => (value?.kind === 'constant' ? value.value : undefined));
     return (
-      stores.every(({ site }) => this.#requestWrites.has(site)) &&
+      stores.every(({ site }) => this.#requestWrites.has(site) && !isTested(this.interpreter, site)) &&
       constants.some(isHttpErrorStatus) &&
       !constants.some((value) => String(value) === 'true' || String(value) === 'false')
     );

@@ -1,0 +1,104 @@
+/*
+ * Says what has become of the producer when a path leaves its entry point: whether a later call can get it,
+ * and if none is known to, why. The warnings, the fixes and `explain` ask for this through fates.ts.
+ */
+import type { ErrorOrigin, ErrorRecord } from '../../../domain/errors.js';
+import { contentsOf, type HeapObject } from '../../../domain/heap.js';
+import type { State } from '../../../domain/state.js';
+import type { Value } from '../../../domain/values.js';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
+import { isArgument } from '../../../engine/entry-points/invoke.js';
+import { STOPPED, stoppingCallsOf } from '../../../engine/entry-points/second-call.js';
+import { failureListenersOf } from '../../../engine/entry-points/workers.js';
+import type { Exit, Interpreter } from '../../../engine/interpreter.js';
+import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
+import { isKeptAfterCall, type Ending, type ExplainedFate, type Fate } from './fate.js';
+import type { Lifetimes } from './lifetimes.js';
+import { recoveryOf } from './path-effects.js';
+import type { ProducerUse, ProducerUses } from './producer-uses.js';
+
+type Explanation = (origin: ErrorOrigin) => SilenceReason | undefined;
+
+const isNextBegin = ({ time, kind }: ProducerUse): boolean => time === 'next-call' && kind === 'reuses';
+
+/** Whether a path has taken a producer from a shared list, as `idle.pop()` does, and nothing holds it now. */
+function wasTakenFromPool(state: State, producer: Value): boolean {
+  const holds = (object: HeapObject | undefined): boolean => contentsOf(object).includes(producer);
+  const holders = [...state.shared].filter(([, object]) => holds(object));
+  return (
+    holders.length > 0 &&
+    holders.every(([address, { kind }]) => kind === 'list' && !holds(state.get(address))) &&
+    ![...state.heap.values()].some(holds)
+  );
+}
+
+/** The fate as far as one path shows it when it leaves its entry point. */
+export function fateAtExit({ state, kind, entry, site }: Exit, error: ErrorRecord): Fate {
+  // An error that is thrown out of the top level ends the process too.
+  if (kind === 'exit' || (kind === 'throw' && entry.kind === 'module')) return 'exits';
+
+  const recovery = recoveryOf(state, error);
+  if (recovery) return recovery;
+  if (kind !== 'throw') return 'kept';
+
+  if (isArgument(error.producer, site)) return 'returned';
+  return wasTakenFromPool(state, error.producer) ? 'discarded' : 'kept';
+}
+
+export class Endings {
+  constructor(
+    private readonly interpreter: Interpreter,
+    private readonly lifetimes: Lifetimes,
+    private readonly uses: ProducerUses,
+    private readonly fateAcrossPaths: (error: ErrorRecord, origin: ErrorOrigin) => ExplainedFate,
+  ) {}
+
+  /** Call this at the exit, and call the function that it returns once all entry points have run. */
+  readonly defer = (exit: Exit, error: ErrorRecord): (() => Ending) => {
+    const { interpreter, lifetimes } = this;
+    const { entry } = exit;
+    const fate = fateAtExit(exit, error);
+    const isLocal = fate !== 'exits' && fate !== 'replaced' && lifetimes.isLocal(exit, error.producer);
+    const whyNoReuseIsKnown = this.#explainMissingReuse(exit, error);
+    const isStopping = (exit.state.marks & STOPPED) !== 0;
+    const silenceReasonOf: Explanation = (origin) =>
+      silenceReasonAt(isStopping && stoppingCallsOf(interpreter).get(origin.site), 'stops') ??
+      this.fateAcrossPaths(error, origin).silenceReason ??
+      (entry.kind === 'module' ? undefined : whyNoReuseIsKnown(origin));
+
+    return () => {
+      // Nobody else has the producer of a `const producer = create()` in this call. If the call closes it,
+      // the next one makes a new one, which amounts to a replacement.
+      if (isLocal && !lifetimes.isShared(error.producer)) {
+        return { fate: fate === 'closed' ? 'replaced' : 'discarded' };
+      }
+      if (fate === 'returned') return { fate, silenceReasonOf: whyNoReuseIsKnown };
+      // A closed producer needs a silence reason only if the entry point is known to run again, like a route.
+      if (fate === 'closed' && behaviourOf(entry).repeats) return { fate, silenceReasonOf };
+      if (fate !== 'kept') return { fate };
+
+      const mayRecoverLater = error.origins.every(
+        (origin) => !isKeptAfterCall(this.fateAcrossPaths(error, origin).fate),
+      );
+      return { fate, mayRecoverLater, silenceReasonOf };
+    };
+  };
+
+  /** Returns a function that says why no later call is known to get the producer of an exit, if none is. */
+  #explainMissingReuse(exit: Exit, error: ErrorRecord): Explanation {
+    const { interpreter } = this;
+    const { entry } = exit;
+    const mayRunAgain = this.lifetimes.mayRunAgain(exit, error);
+    const listener = silenceReasonAt(
+      failureListenersOf(interpreter).get(interpreter.coverage.current),
+      'failure-listener',
+    );
+
+    return (origin) => {
+      if (!behaviourOf(entry).repeats) return listener ?? silenceReasonAt(origin.begin, 'unknown-callers');
+      if (!mayRunAgain) return undefined; // there is no later call, so nothing needs explaining
+      if (this.uses.after(origin).some(isNextBegin)) return undefined; // the reuse is known
+      return silenceReasonAt(origin.begin ?? origin.site, 'lost-producer');
+    };
+  }
+}
