@@ -2,7 +2,7 @@
  * Rule: require-application-recoverable-path
  *
  * Reports a promise that is returned without `await`, so that its error bypasses a `catch` that recovers.
- * That `catch` is executed once, to see whether it would have recovered.
+ * fates/bypassed-handlers.ts finds such handlers, and recovery-suspects.ts the paths that keep the producer.
  *
  * Reported:
  *   try { return transact(record); }

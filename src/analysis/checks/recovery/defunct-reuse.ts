@@ -2,7 +2,7 @@
  * Rule: no-defunct-producer-reuse
  *
  * Reports a producer that is used for other records, or returned to a pool, after an error has made it
- * unusable.
+ * unusable. It looks within one call of an entry point, and kept-producer.ts looks at the next call.
  *
  * Reported:
  *   await transact(record).catch(() => transact(deadLetter));
@@ -48,7 +48,7 @@ export const defunctReuse: Check = (context) => {
     variantsIn = unusableVariants,
     pool?: Value,
   ): void => {
-    // Errors of an abort are skipped: the error that led to the abort is the one to report.
+    // After `tx.abort().catch(console.warn)`, report only the error that led to the abort.
     if (!error.table || error.table.operation === 'abort') return;
     // Only the first use after a handler counts, and only if nothing has closed or replaced the producer.
     if (has(error, Status.ClosedOrReplaced | Status.Reused) || !has(error, Status.Caught)) return;
@@ -79,14 +79,15 @@ export const defunctReuse: Check = (context) => {
         if (relation === 'other-work') {
           reportUse(error, session.begin ?? site, 'reused');
         } else if (relation === 'same-work') {
-          // A retry is reported here only after a send that breaks the producer. futile-retry.ts has the
-          // rest.
+          // A retry is reported only after a send that breaks the producer. futile-retry.ts has the rest.
           reportUse(error, session.begin ?? site, 'reused', sequenceBreakingVariants);
         } else if (
           relation === 'continuation' &&
           operation === 'send' &&
           isInHandlerOfOtherCall(site, error)
         ) {
+          // Within the failed transaction, only `catch { await tx.send(deadLetter); }` counts as a reuse. A
+          // loop that goes on to its next send is left to the checks of the commit.
           reportUse(error, site, 'reused', defunctVariants);
         }
       }

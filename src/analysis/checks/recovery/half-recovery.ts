@@ -1,9 +1,9 @@
 /*
  * Rule: no-defunct-producer-reuse
  *
- * A handler closes or replaces the producer, but the next call or iteration does not get a working one. A
- * timer or a later failure may complete the recovery, so nothing is reported if any path from the failure
- * gets a working producer or stops.
+ * Reports a handler that closes or replaces the producer, if the next call or iteration does not get a
+ * working one. fates/producer-defects.ts says what is wrong with it. A timer or a later failure may complete
+ * the recovery, so nothing is reported if any path from the failure gets a working producer or stops.
  *
  * Reported, in a route:
  *   try { await transact(record); } catch (error) { await producer.disconnect(); throw error; }
@@ -38,10 +38,11 @@ interface Suspect {
 }
 
 /**
- * Whether no unseen code can have repaired the producer of a begin. The owner of a received producer may do
- * so between two calls, but not between two iterations of a loop, if a close is final as it is in Java.
+ * Whether the analysis would see a repair of this producer. If unknown code has made it, as in
+ * `producer = await provider.get()`, that code may return a new one after a close. The exception is the Java
+ * client's API, where a close is final: a loop that goes on with the closed producer cannot work.
  */
-function isFollowed({ interpreter, producer, client }: OperationEvent, error: ErrorRecord): boolean {
+function wouldSeeRepair({ interpreter, producer, client }: OperationEvent, error: ErrorRecord): boolean {
   if (creationSiteOf(producer)) return true;
   const isSameCall = interpreter.previous === undefined;
   const isOnlyClosed = isOnProducer(error, producer) && !has(error, Status.Replaced);
@@ -57,11 +58,12 @@ export const halfRecovery: Check = (context) => {
     if (operation !== 'begin' || !error.table || !has(error, Status.ClosedOrReplaced)) return;
 
     const defect = defectAt(event, error);
-    // Judge only if nothing else has failed on the path.
-    if (!defect || state.errors.length > 1 || !isFollowed(event, error)) return;
+    // With a second error, as in `tx.abort().catch(() => producer.disconnect())`, the close is the answer to
+    // that error, and no attempt to recover from the first.
+    if (!defect || state.errors.length > 1 || !wouldSeeRepair(event, error)) return;
 
     const origins = certainOrigins(error, lastingVariants(error.table));
-    // If the value stands for several producers, as in a pool, this begin may get a working one.
+    // `producers[tenant]` is one value for several producers, so this begin may get a working one.
     if (origins.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
     for (const origin of origins) suspects.push({ error, origin, begin: site, defect });
   }
@@ -71,15 +73,16 @@ export const halfRecovery: Check = (context) => {
       for (const error of event.state.errors) if (has(error, Status.Caught)) noteIfBroken(event, error);
     },
     nextCall(event, errors) {
-      if (behaviourOf(interpreter.entry).passesErrorsOn) return; // other code gets a queue's errors
+      // After `queue(worker)` has run a task, the code that added the task may complete the recovery.
+      if (behaviourOf(interpreter.entry).passesErrorsOn) return;
       for (const error of errors) noteIfBroken(event, error);
     },
     finish() {
       for (const { error, origin, begin, defect } of suspects) {
         const broken = { ...origin, mask: fates.variantsLeftWith(defect, error, origin) };
-        // Other paths complete the recovery from each of these errors.
+        // Another path gets a working producer, as behind `if (Date.now() > expiry) await renew()`.
         if (broken.mask === 0n) continue;
-        // Code that notices the close of the old producer does not initialise the new one.
+        // A health check that notices the close is no excuse for a missing `initTransactions()`.
         const isKept = (fate: Fate): boolean => fate === 'closed' && defect === 'uninitialised';
         reportError(context, broken, {
           kind: 'defunct-reuse',

@@ -6,7 +6,8 @@
  *
  * This check observes no events. defunct-reuse.ts and kept-producer.ts report that next transaction, and
  * findings.ts calls this function to get a second report of the same mistake, at the handler. The user sees
- * only one of the two: the `strict` preset reports the transaction, and `recommended` the handler.
+ * only one of the two (see precedence.ts): that of the transaction if `no-defunct-producer-reuse` has the
+ * option `takePrecedence`, which `strict` sets, and otherwise that of the handler.
  *
  * Reported, in a route, with `recommended`:
  *   try { await transact(record); } catch { res.sendStatus(500); }
@@ -21,7 +22,7 @@ import type { CheckReport } from '../check.js';
 export function handlerReportOf(report: CheckReport): CheckReport | undefined {
   const { swallowedBy, onlyLogsAndResponds, client, operation, call, origin, producer } = report;
   if (!swallowedBy || !onlyLogsAndResponds || !origin?.call) return undefined;
-  // The message is about unknown errors, so one of those must take this path.
+  // The message says that an unknown error is swallowed, so one of those must take this path.
   if (!overlap(origin.mask, unknownVariants(origin.call.table))) return undefined;
 
   const failure = { client, operation, call, origin, ...(producer && { producer }) };

@@ -1,6 +1,6 @@
 /*
- * Collects the errors after which some path keeps the producer, and tells whether another transaction is seen
- * to begin on it.
+ * Collects, for recovery-suspects.ts, the errors after which a path keeps the producer: the path begins
+ * another transaction on it, returns it to a pool, or leaves an entry point that may be called again.
  */
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { entrySiteOf } from '../../domain/sites.js';
@@ -32,7 +32,10 @@ function isCreatedInCall({ site }: Exit, { producer }: ErrorRecord): boolean {
 
 export class KeptErrors {
   readonly #kept = new Map<ErrorRecord, Kept>();
-  /** The errors whose producer is closed, or may be made anew. They count only if `all` confirms them. */
+  /**
+   * The errors whose producer is closed, or was created in the failed call. They count only if the next call
+   * is seen to get that producer: it does after `producer ??= create()`, but not after `producer = create()`.
+   */
   readonly #unconfirmed = new Set<ErrorRecord>();
   readonly #pools: Pools;
   /** The collection to which each error's producer was added. */
@@ -46,7 +49,8 @@ export class KeptErrors {
   }
 
   #noteReuse(error: ErrorRecord): void {
-    // A reuse normally shows that a throw does not stop the caller. After a close, the throw still may.
+    // A reuse shows that a throw has not stopped the caller. But `await producer.disconnect(); throw error;`
+    // stays a way to give up, which half-recovery.ts judges.
     const isThrown = has(error, Status.ClosedOrReplaced) && this.#kept.get(error)?.isThrown === true;
     this.#kept.set(error, { error, isReused: true, isThrown });
     this.#unconfirmed.delete(error);
@@ -55,9 +59,7 @@ export class KeptErrors {
   readonly observer = {
     operation: ({ operation, state, producer }) => {
       const error = operation === 'begin' ? soleError(state) : undefined;
-      if (error && isKeptByHandler(error) && isOnProducer(error, producer)) {
-        this.#noteReuse(error);
-      }
+      if (error && isKeptByHandler(error) && isOnProducer(error, producer)) this.#noteReuse(error);
     },
     retained: (state, value, target, site) => {
       const [error] = this.#pools.add(state, value, target, site);
@@ -68,7 +70,7 @@ export class KeptErrors {
     exit: (exit) => {
       const error = soleError(exit.state);
       if (!error || has(error, Status.Replaced) || this.#kept.has(error)) return;
-      // A function that is given an open transaction leaves the producer to its caller.
+      // In `write(tx, record)`, the caller has begun the transaction, and so is the one to recover.
       if (exit.entry.isInTransaction || !this.fates.lifetimes.mayRunAgain(exit, error)) return;
 
       if (has(error, Status.ClosedOrReplaced) || isCreatedInCall(exit, error)) {
@@ -77,15 +79,10 @@ export class KeptErrors {
       this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
     },
     nextCall: ({ operation, producer }, errors) => {
-      // Not a reuse by the program: the begin of a queue's worker, whose error goes to
-      // the code that added the task.
-      if (operation !== 'begin' || behaviourOf(this.interpreter.entry).passesErrorsOn) {
-        return;
-      }
+      // The error of `queue(worker)` goes to the code that added the task, which may then exit.
+      if (operation !== 'begin' || behaviourOf(this.interpreter.entry).passesErrorsOn) return;
       for (const error of errors) {
-        if (this.#kept.has(error) && error.producer === producer) {
-          this.#noteReuse(error);
-        }
+        if (this.#kept.has(error) && error.producer === producer) this.#noteReuse(error);
       }
     },
   } satisfies Observer;
@@ -94,15 +91,13 @@ export class KeptErrors {
   all(): Kept[] {
     const { fates } = this;
     for (const [error, collection] of this.#collections) {
-      if (this.#pools.has(collection)) {
-        this.#noteReuse(error);
-      }
+      if (this.#pools.has(collection)) this.#noteReuse(error);
     }
     const cached = [...this.#unconfirmed].filter((error) =>
       error.origins.every((origin) => fates.isCached(error, origin)),
     );
-    // If the producer stays cached after one error of an operation, and the next call replaces it after
-    // another, then that other error has set a flag.
+    // After `if (isFenced(error)) isStale = true`, the next call replaces the producer. Such an error is
+    // returned too, so that recovery-suspects.ts records it as the recovery that the cached errors skip.
     const operationsWithCachedError = new Set(
       cached.flatMap(({ origins }) => origins.map(({ site }) => site)),
     );

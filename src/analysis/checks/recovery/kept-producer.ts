@@ -2,8 +2,9 @@
  * Rule: no-defunct-producer-reuse
  *
  * Reports an entry point that runs repeatedly and keeps a producer that an error has made unusable, so that
- * the next request, message or tick gets it. Reports nothing if the handler calls unknown code of the
- * project, which may end the process. A failed begin is not detected.
+ * the next request, message or tick gets it. A failed begin is not detected. Also reports a transaction
+ * runner whose factory returns the same producer each time, as `() => sharedProducer` does.
+ * defunct-reuse.ts reports a reuse within one call, and half-recovery.ts one after a close or a replacement.
  *
  * Reported, in a route:
  *   await transact(record);
@@ -31,10 +32,7 @@ interface Suspect {
 export const keptProducer: Check = (context) => {
   const { interpreter } = context;
   const suspects: Suspect[] = [];
-  /**
-   * The producers that a runner's factory returns without creating them, as in `() => sharedProducer`, each
-   * with the place where that runner is created.
-   */
+  /** The producers that a factory returns without creating them, each with the place of its runner. */
   const reusedByFactory = new Map<Value, Site>();
   /** For each failed operation, whether its paths without a second error all replace the producer or exit. */
   const isRecovered = new Map<Site, boolean>();
@@ -55,7 +53,7 @@ export const keptProducer: Check = (context) => {
   }
 
   function causeOf({ error, origin }: Suspect): { detail: DetailOf<'defunct-reuse'>; related: Site } {
-    // The handler does recover, unless its abort fails first.
+    // In `catch { await tx.abort(); await renew(); }`, only a failure of the abort skips the recovery.
     if (error.abort && isRecovered.get(origin.site)) return { detail: 'failed-abort', related: error.abort };
     const isReconnected = has(error, Status.ClosedOrReplaced | Status.Reconnected);
     return { detail: isReconnected ? 'reconnected' : 'next-call', related: origin.site };
@@ -68,7 +66,7 @@ export const keptProducer: Check = (context) => {
     },
     operation({ runner, producer, site }) {
       const creation = creationSiteOf(producer);
-      // Look for a runner whose factory returns an existing producer, as `() => sharedProducer` does.
+      // Skip a producer that is created during the runner's call of its factory, and so is new each time.
       if (!runner?.site || !creation || creation.chain.some(isInRunner)) return;
 
       const isInLintedFile = runner.site.at.file === interpreter.project.linted.file;
@@ -86,13 +84,13 @@ export const keptProducer: Check = (context) => {
       }
     },
     nextCall({ operation, producer, session, site }, errors) {
-      // Skip a producer that is an argument, since the next call may get another.
+      // The next call may get another argument, as with NestJS's `context.getProducer().transaction()`.
       if (operation !== 'begin' || isArgument(producer, errors[0]?.origins[0]?.site)) return;
-      // A producer that is still closed, or was replaced and not connected again, is left to
-      // half-recovery.ts.
+      // half-recovery.ts judges a producer that is still closed. And NestJS's `ClientKafka` has a new one
+      // after `await client.close(); await client.connect();`.
       if (session.isClosed || session.renewal === 'done') return;
       for (const error of errors) {
-        // The handler has replaced the producer, but this call still gets the old one. See half-recovery.ts.
+        // half-recovery.ts also judges a call that gets the old producer after the handler has replaced it.
         const isStale = has(error, Status.Replaced) && session.phase === 'unknown';
         if (!error.table || error.producer !== producer || isStale) continue;
         for (const origin of certainOrigins(error, lastingVariants(error.table))) {
@@ -107,7 +105,7 @@ export const keptProducer: Check = (context) => {
           kind: 'defunct-reuse',
           ...causeOf(suspect),
           site: begin,
-          // If the entry point throws, even the abort's error instead of this one, no handler is blamed.
+          // A route that throws has swallowed nothing, even if the framework's error handler then logs.
           swallowedBy: thrown.has(error) ? undefined : swallowingHandlerOf(error, origin),
           onlyLogsAndResponds: context.fates.onlyLogsAndResponds(origin),
           producer: producerKeyOf(error.producer),

@@ -3,8 +3,9 @@
  *
  *   catch (error) { if (error instanceof ProducerFencedException) throw error; return false; }
  *
- * Their result does not tell the caller to recover, because that is what the throw is for. An importer that
- * recovers all the same is found by results/notes/heeded-statuses.ts.
+ * swallowed.ts usually accepts a returned status, but not this `false`: the handler throws when its caller
+ * must recover, so `false` means "carry on". results/notes/heeded-statuses.ts finds callers that recover
+ * anyway.
  */
 import { appendTo } from '../../../support/multimap.js';
 import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
@@ -31,7 +32,7 @@ export class ListedFatalErrors {
   /** For each handler, the error origins for which it has thrown, closed or exited. */
   readonly #escalated = new Map<Site | undefined, ErrorOrigin[]>();
 
-  /** Records a throw, a close or an exit. Behind an unknown test, only one like `isFenced(error)` counts. */
+  /** Records a throw, a close or an exit. An undecided test before it must name a fatal error. */
   noteEscalation(state: State, site: Site): void {
     for (const origin of soleError(state)?.origins ?? []) {
       const { handler, doubt } = origin;
@@ -41,7 +42,7 @@ export class ListedFatalErrors {
     }
   }
 
-  /** Whether an error origin is the unknown error, and its handler escalates only some other fatal errors. */
+  /** Whether a handler lets an unknown error pass, although it escalates some other fatal errors. */
   omits({ call, site, mask, handler }: ErrorOrigin): boolean {
     if (!call) return false;
     const unknown = mask & unknownVariants(call.table);

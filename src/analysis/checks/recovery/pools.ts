@@ -1,6 +1,9 @@
 /*
- * Tells a pool or a cache of producers from a collection that lists the broken ones, as
- * `broken.add(producer)` does.
+ * Tells a pool of producers from a collection that only lists the broken ones. A failed producer that goes
+ * back into a pool counts as reused, for defunct-reuse.ts and kept-errors.ts:
+ *
+ *   finally { idle.push(producer); }  // a pool, since it also gets producers when nothing fails
+ *   catch { broken.add(producer); }   // not a pool
  */
 import type { ErrorRecord } from '../../domain/errors.js';
 import { reachable } from '../../domain/reachability.js';
@@ -18,13 +21,11 @@ export class Pools {
 
   /** Notes that `value` is added to `target`, and returns the errors whose producer it holds. */
   add(state: State, value: Value, target: Value, site: Site): ErrorRecord[] {
-    // A field of a plain object is no collection.
+    // `job.producer = producer` adds nothing to a pool: a plain object is not a collection.
     const isRecord = target.kind === 'object' && state.get(target)?.kind === 'record';
-    if (isRecord || value.kind === 'constant' || state.sessions.length === 0) {
-      return [];
-    }
+    if (isRecord || value.kind === 'constant' || state.sessions.length === 0) return [];
     const held = reachable(this.interpreter.values, state, [value], 'data');
-    // A collection inside a library model, such as that of a pool, is never a list of broken producers.
+    // A library's own collection, such as the one behind `pool.release(producer)`, is always a pool.
     const isOrdinary = state.errors.length === 0 || isModelCode(site.at);
     if (isOrdinary && [...held].some((part) => shapeOf(part)?.is === 'client')) {
       this.#pools.add(target);
@@ -32,9 +33,7 @@ export class Pools {
     return state.errors.filter(({ producer }) => held.has(producer));
   }
 
-  /**
-   * Whether later transactions take their producers from a collection. Final once all entry points have run.
-   */
+  /** Whether a collection is a pool. The answer is final once all entry points have run. */
   has(target: Value): boolean {
     return this.#pools.has(target);
   }

@@ -1,7 +1,12 @@
 /*
- * Finds the paths on which an unknown error leaves its producer in use. Each is a suspect: it is a mistake
- * only if another path of the same function recovers, which shows that the recovery is this function's job.
- * skipped-recovery.ts, bypassed-recovery.ts and unrecovered-operation.ts each make one such comparison.
+ * Finds the suspects: the paths on which an unknown error (one that no Kafka table names) leaves its producer
+ * in use. That alone is no mistake, since a caller may recover. It becomes one if another path of the same
+ * function recovers, which shows that the recovery is this function's job:
+ *
+ *   catch (error) { if (isFenced(error)) await renew(); throw error; }  // the suspect skips `renew()`
+ *
+ * kept-errors.ts collects the paths that keep the producer, and fates/recoveries.ts those that recover.
+ * skipped-recovery.ts, bypassed-recovery.ts and unrecovered-operation.ts each compare the two in one way.
  */
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import { DoubtReason } from '../../domain/doubts.js';
@@ -53,7 +58,7 @@ function keepsAfterClientError({ table, keptVariants }: Suspect): boolean {
 export const recoveriesOf = ({ origin, recovered }: Suspect): Recovery[] =>
   [...(recovered?.bySite.values() ?? [])].filter(({ mask }) => isSubset(origin.mask, mask));
 
-/** Records the recoveries that the next call completes, and returns the other paths. */
+/** Records a path as a recovery if it sets a flag for the next call's `if (isBroken) await renew()`. */
 function withoutDeferredRecoveries(fates: Fates, all: readonly Kept[], recoveries: Recoveries): Kept[] {
   const kept: Kept[] = [];
   for (const path of all) {
@@ -65,10 +70,7 @@ function withoutDeferredRecoveries(fates: Fates, all: readonly Kept[], recoverie
   return kept;
 }
 
-/**
- * The unknown errors of the paths that keep their producer. A recovery that a listener or the next call
- * completes is added first.
- */
+/** The unknown errors of the paths that keep their producer, each with the recoveries of its operation. */
 function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries: Recoveries): Suspect[] {
   const kept = withoutDeferredRecoveries(fates, all, recoveries);
 
@@ -79,9 +81,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
   const keptVariantsFor = (error: ErrorRecord): Map<Site, bigint> =>
     has(error, Status.ClosedOrReplaced) ? keptClosed : keptOpen;
   for (const { error } of kept) {
-    for (const origin of error.origins) {
-      recoveries.addEvents(origin);
-    }
+    for (const origin of error.origins) recoveries.addEvents(origin);
     for (const { site, mask } of certainOrigins(error, ALL_VARIANTS, TESTS_OF_STATE)) {
       keptVariantsFor(error).set(site, mask | (keptVariantsFor(error).get(site) ?? 0n));
     }
@@ -90,9 +90,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
   return kept.flatMap((path) => {
     const { error } = path;
     const { table } = error;
-    if (!table) {
-      return [];
-    }
+    if (!table) return [];
     // An undecided test of a flag or a counter, such as `if (isStopping)`, does not excuse the path.
     return certainOrigins(error, unknownVariants(table), DoubtReason.SharedFlag | DoubtReason.Progress)
       .map((origin) => ({
@@ -100,7 +98,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
         origin,
         table,
         keptVariants: keptVariantsFor(error).get(origin.site) ?? 0n,
-        recovered: recoveries.openTo(error, origin),
+        recovered: recoveries.availableTo(error, origin),
       }))
       .filter(keepsAfterClientError);
   });
@@ -120,7 +118,13 @@ function silenceReasonOf(
   );
 }
 
-/** Closing the producer may be a way to give up. This tells whether the function is called again anyway. */
+/**
+ * Whether a function is called again with the producer that it has closed. Otherwise the close is a valid way
+ * to give up. These handlers always close the producer, but replace it only after a listed error:
+ *
+ *   if (isFenced(error)) { cached = undefined; } throw error;             // callers cannot tell: reported
+ *   if (isFenced(error)) { cached = undefined; return 503; } return 500;  // the caller may exit on a 500
+ */
 function isUsedAfterClose(
   fates: Fates,
   recoveries: Recoveries,
@@ -131,6 +135,7 @@ function isUsedAfterClose(
   const { fate } = fates.fateAcrossPaths(error, origin);
   // A function that also throws after it has replaced its producer expects to be called again after a throw.
   const throwsAfterReplacing = recovering?.throwsAfterReplacing === true;
+  // Any other fate means that something reacts to the close, such as a `DISCONNECT` listener that exits.
   if (isThrown) return throwsAfterReplacing && (fate === 'closed' || fate === 'kept');
   // Without a seen reuse, the caller is assumed to call again if it cannot tell the close from a recovery:
   // neither path throws, and both have the same results and effects.
@@ -138,11 +143,12 @@ function isUsedAfterClose(
   return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, origin) !== 0n;
 }
 
+/** What the three checks share in one run. */
 class Suspects {
   readonly recoveries: Recoveries;
   readonly bypasses: BypassedHandlers;
   readonly storedTests = new StoredTests();
-  /** Several checks share this object. Only one may install the observer, or it would get events twice. */
+  /** Only skipped-recovery.ts installs it, so that it gets each event once. */
   readonly observer: Observer;
   /** For each operation, the handlers that branch while they hold its unknown error. */
   readonly #branching = new Map<Site, Set<Site | undefined>>();
@@ -195,9 +201,9 @@ class Suspects {
   }
 
   /**
-   * Whether a suspect is reported. If other code may recover, this records the silence reason for `explain`.
+   * Whether a suspect is reported. It is not if other code may recover on its path.
    *
-   * @param recovering - The paths with which it is compared.
+   * @param recovering - The recovering paths with which it is compared.
    */
   confirm(suspect: Suspect, recovering: Recovered | undefined): boolean {
     const { context, recoveries } = this;
@@ -206,6 +212,7 @@ class Suspects {
     if (!reason) {
       return !isClosed(suspect) || isUsedAfterClose(context.fates, recoveries, suspect, recovering);
     }
+    // `unless` always withdraws this report, so that only `explain` shows it.
     reportError(context, origin, {
       kind: 'swallowed',
       detail: 'skipped',

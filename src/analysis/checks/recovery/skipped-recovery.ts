@@ -1,12 +1,9 @@
 /*
  * Rule: require-application-recoverable-path
  *
- * Reports a handler that recovers only from the errors that it lists, so that an unknown error leaves the
- * producer in use.
- *
- * A function that replaces its producer shows that the recovery is its job, so its callers need not be known.
- * One that only closes the producer or exits for the errors that it lists is reported only when another
- * transaction is seen to begin on that producer.
+ * Reports a handler that recovers only from the errors that it lists, so that an unknown error (one that no
+ * Kafka table names) leaves the producer in use. recovery-suspects.ts finds the paths that keep the producer,
+ * and this file compares each with the recoveries that other errors of the same operation reach.
  *
  * Reported:
  *   try { await transact(record); }
@@ -41,8 +38,9 @@ function skippedBy(suspect: Suspect): Recovery[] {
   const { error, origin, table, recovered, keptVariants } = suspect;
   if (!recovered) return []; // no error of this operation recovers, so none is listed
 
-  // The unknown error may recover on other paths, and this path may then be infeasible. It is reported only
-  // if it compares a counter, as in `if (++failures > 3)`, because both sides of such a test really occur.
+  // The unknown error also reaches a recovery, so the path that skips it may be infeasible:
+  //   if (isFenced(error)) await renew(); else if (!process.exitCode) await renew();
+  // A counter is no such excuse, since both sides really occur: `if (isFenced(error) || ++failures > 4)`.
   const reachedBySuspect = recoveriesOf(suspect);
   const maySuspectRecover = reachedBySuspect.some(({ site, handler }) => isWithin(site, handler));
   if (maySuspectRecover && !has(error, Status.Counted)) return [];
@@ -53,13 +51,12 @@ function skippedBy(suspect: Suspect): Recovery[] {
   const listed = without(table.raised, origin.mask) & needingRecovery;
   const alwaysRecovered = without(listed, keptVariants);
 
-  // If the unknown error recovers on some paths, a listed error must recover on all to be treated better.
-  return [...recovered.bySite.values()].filter((recovery) =>
-    overlap(
-      recovery.mask,
-      maySuspectRecover || reachedBySuspect.includes(recovery) ? alwaysRecovered : listed,
-    ),
-  );
+  return [...recovered.bySite.values()].filter((recovery) => {
+    // `if (++failures < 3) throw error` delays the recovery from all errors alike, and so lists none. If the
+    // unknown error recovers on some paths, another one counts as listed only if it recovers on all.
+    const recoversSometimes = maySuspectRecover || reachedBySuspect.includes(recovery);
+    return overlap(recovery.mask, recoversSometimes ? alwaysRecovered : listed);
+  });
 }
 
 /**
@@ -75,10 +72,7 @@ const decidingChoices = (origin: ErrorOrigin, { choices }: Recovery): Choice[] =
       ),
   );
 
-/**
- * Where to report: the handler, or, if it is a callback that passes its error on, the function that tests the
- * error.
- */
+/** Where to report: the handler, or `onError` if the handler is just `(error) => onError(error)`. */
 function reportedSiteOf(interpreter: Interpreter, handler: Site, call: Site): Site {
   const isCallback = interpreter.project
     .moduleOf(handler.at.file)
@@ -89,16 +83,16 @@ function reportedSiteOf(interpreter: Interpreter, handler: Site, call: Site): Si
 
 function reportSkip(context: CheckContext, skip: Skip): void {
   const { error, origin, table, recovery } = skip;
-  const choices = decidingChoices(origin, recovery).map(suspectsOf(context).storedTests.atOrigin);
-  // Blame the handler that tests the error. It may leave the recovery to a `finally` or the next iteration.
+  const choices = decidingChoices(origin, recovery).map(suspectsOf(context).storedTests.whereTested);
+  // Blame the handler that tests the error, even if a `finally` or the next call makes the recovery:
+  //   catch (error) { isBroken = isFenced(error); throw error; }
   const deciding = choices.at(-1)?.handler;
   const isDecidedEarlier =
     deciding && (deciding.caller === recovery.handler.caller || !isWithin(recovery.site, recovery.handler));
   const handler = isDecidedEarlier ? deciding : recovery.handler;
   const offender = divergence(choices.at(-1)?.site ?? handler, recovery.site);
 
-  // Add to the report the fatal errors that the handler's list omits, which take the same path as the unknown
-  // error.
+  // The report also names the fatal errors that the handler's list omits.
   const omitted = without(variantsOfMistake(table, SKIPPED_RECOVERY), recovery.mask);
   const mask = certainOrigins(error, omitted)
     .filter((other) => other.site === origin.site)
@@ -115,7 +109,7 @@ function reportSkip(context: CheckContext, skip: Skip): void {
   );
 }
 
-/** The confirmed suspects, each with a recovery that a branch in its handler has made it skip. */
+/** Pairs each confirmed suspect with the recoveries that a branch in its handler has made it skip. */
 export const skipsOf = oncePer((context: CheckContext): Skip[] => {
   const suspects = suspectsOf(context);
   return suspects.all.flatMap((suspect) => {
@@ -127,18 +121,18 @@ export const skipsOf = oncePer((context: CheckContext): Skip[] => {
 });
 
 function reportSkips(context: CheckContext, skips: readonly Skip[]): void {
-  // A skip is certain if the producer is seen to be used again, or if the listed errors get a new one.
+  // A handler that gives the listed errors a new producer is responsible for the recovery. One that only
+  // exits or closes may leave the rest to its callers, so it is wrong only if the producer is seen in use:
+  //   catch (error) { if (isFenced(error)) process.exit(1); throw error; }
+  // A list that covers only the errors of `connect()` is never enough for a report.
   const certain = skips.filter(
     ({ table, isReused, recovered, recovery }) =>
       table.operation !== 'init' && (isReused || overlap(recovery.mask, recovered?.replaced ?? 0n)),
   );
-  // Once a handler is certain to be wrong, also report the less certain errors that it skips, as part of the
-  // same mistake.
+  // The other skips of a reported handler are part of the same mistake.
   for (const handler of new Set(certain.map(({ recovery }) => recovery.handler))) {
     const isHere = ({ recovery }: Skip): boolean => recovery.handler === handler;
-    for (const skip of union(certain, skips).filter(isHere)) {
-      reportSkip(context, skip);
-    }
+    for (const skip of union(certain, skips).filter(isHere)) reportSkip(context, skip);
   }
 }
 

@@ -1,5 +1,6 @@
 /*
- * Finds the handler that has tested an error, where the result is stored and used later:
+ * Traces a branch on a stored flag back to the handler that computed the flag. skipped-recovery.ts can then
+ * report the `catch`, which has the incomplete test, and not the `finally`:
  *
  *   catch (error) { isBroken = error.type === 'INVALID_PRODUCER_EPOCH'; throw error; }
  *   finally { await (isBroken ? pool.destroy(lease) : pool.release(lease)); }
@@ -12,11 +13,13 @@ import type { Term } from '../../domain/values.js';
 type TestSite = Pick<Choice, 'site' | 'handler'>;
 
 export class StoredTests {
+  /** Where each test of an error was computed. */
   readonly #byTest = new Map<Term, TestSite>();
+  /** For each branch on a stored test, where that test was computed. */
   readonly #byBranch = new Map<Site, TestSite>();
 
   readonly tested = ({ errors }: State, test: Term, site: Site, isBranch: boolean): void => {
-    // A test is reported twice: where it is computed, and where it decides a branch.
+    // The engine calls this twice for a test: where it is computed, and where it decides a branch.
     const handler = errors[0]?.origins[0]?.handler;
     const testSite = this.#byTest.get(test);
     if (!isBranch) {
@@ -27,6 +30,6 @@ export class StoredTests {
     }
   };
 
-  /** The choice at the place of its test, if an earlier handler of the same function has made that test. */
-  readonly atOrigin = (choice: Choice): Choice => ({ ...choice, ...this.#byBranch.get(choice.site) });
+  /** Moves a choice from a branch on a stored test to the place of that test. Leaves others unchanged. */
+  readonly whereTested = (choice: Choice): Choice => ({ ...choice, ...this.#byBranch.get(choice.site) });
 }

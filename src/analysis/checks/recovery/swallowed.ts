@@ -2,10 +2,9 @@
  * Rule: require-application-recoverable-path
  *
  * Reports a handler that catches an application-recoverable error and continues as if nothing had happened.
- * This is decided when the path leaves its entry point or starts on other records. If an abort fails while
- * cleaning up after another error, it is enough to log that failure, unless the same producer is then used
- * for other records.
- * Returning a status such as `false` is accepted, unless the handler rethrows the fatal errors that it lists.
+ * A path is judged when it returns from its entry point or goes on to other records. At the end of the run,
+ * fates/fates.ts says whether other code may still recover. Returning a status such as `false` is accepted,
+ * unless the handler rethrows other fatal errors (listed-fatal-errors.ts).
  *
  * Reported:
  *   try { await transact(record); } catch (error) { console.error(error); }
@@ -42,10 +41,7 @@ interface CaughtError {
 interface Suspect extends CaughtError {
   /** The path has returned from its entry point. Otherwise it has gone on to other records. */
   readonly hasReturned: boolean;
-  /**
-   * The path's other errors have all left the producer usable, so only this one makes it wrong to continue.
-   * The failure of a clean-up abort is reported only in that case.
-   */
+  /** The path has other errors, but they have all left the producer usable. */
   readonly isOnlyFatalError: boolean;
 }
 
@@ -79,8 +75,10 @@ function isCleanUpAbort(state: State, session: Session): boolean {
 }
 
 /**
- * Whether a producer failed to connect or initialise in the function that created it, and the error left that
- * function before the producer was stored anywhere.
+ * Whether a producer failed to connect before it was stored anywhere. The next call then creates another one,
+ * so a caller may ignore the error:
+ *
+ *   const producer = create(); await producer.connect(); cached = producer;
  */
 function wasNeverKept(
   { heap }: State,
@@ -99,8 +97,8 @@ function wasNeverKept(
 }
 
 /**
- * Blames the right function in callback code. If the handler passes its error to a function that tests it and
- * starts the next iteration, that function becomes the error origin's handler.
+ * Blames `recover` in `commit((error) => recover(error))`, if that function tests the error and starts the
+ * next iteration. The callback itself decides nothing.
  */
 function withDecidingHandler(origin: ErrorOrigin, innermost: Frame | undefined): ErrorOrigin {
   const { handler, choices } = origin;
@@ -125,8 +123,8 @@ function unhandledOrigins(
   error: ErrorRecord,
   others: readonly ErrorRecord[],
 ): CaughtError[] {
-  // This entry point was passed an open transaction by a known caller. The analysis of that caller decides
-  // whether the error is swallowed.
+  // `write(tx, record)` gets an open transaction from a known caller, which may still recover. The analysis
+  // of that caller decides whether the error is swallowed.
   if (interpreter.entry?.isInTransaction) return [];
 
   const afterConnect = fates.afterNextConnect(error);
@@ -160,7 +158,6 @@ export const swallowed: Check = (context) => {
   const suspects: Suspect[] = [];
   /** The errors that a handler has turned into a status, such as `false`. `finish` picks the wrong ones. */
   const withStatus: Suspect[] = [];
-  /** Finds the handlers that rethrow, close or exit for the fatal errors they list, and omit others. */
   const fatalLists = new ListedFatalErrors();
   /** The call frame in which the last operation ran. */
   let lastFrame: Frame | undefined;
@@ -171,7 +168,7 @@ export const swallowed: Check = (context) => {
   }
 
   function judgeAtOtherRecords(state: State, error: ErrorRecord, errors: readonly ErrorRecord[]): void {
-    // The program has kept the error for later, as with `failures.push(error)`.
+    // `failures.push(error)` keeps the error for later, so it is not swallowed.
     if (has(error, STORED)) return;
 
     const others = errors.filter((other) => other !== error);
@@ -200,10 +197,13 @@ export const swallowed: Check = (context) => {
 
   /** Withdraws a report: with `true` if there is no mistake, or with a reason if the code may be right. */
   function silenceReasonOf({ origin, error, isOnlyFatalError }: Suspect): SilenceReason | true | undefined {
+    // `await tx.abort().catch(console.warn); throw error;` is right: the first error is the one to handle.
+    // The abort's own error matters only if the first was harmless, and the program goes on to other records.
     const isFromCleanUp =
       origin.call?.table.operation === 'abort' && cleanUpAborts.has(userSite(origin.site).at);
     if (isFromCleanUp && !isOnlyFatalError) return true;
 
+    // Other code may recover, or be told by `isHealthy = false`, or get the error from `onError?.(error)`.
     return (
       fates.silenceReasonOf(error, origin, isUnrecovered) ??
       fates.failureSignalOf(origin, error, fatalLists.omits(origin)) ??
@@ -230,7 +230,7 @@ export const swallowed: Check = (context) => {
       // `if (error instanceof ProducerFencedException) throw error; return false;`
       suspects.push(...withStatus.filter(({ origin }) => fatalLists.omits(origin)));
 
-      // The handlers after which the program may go on. Any other only ends a script, and gets other advice.
+      // A handler after which a script only runs to its end gets other advice than these.
       const continuingHandlers = new Set(
         suspects
           .filter((suspect) => !reachesEndOfScript(context, suspect))

@@ -2,7 +2,8 @@
  * Rule: require-application-recoverable-path
  *
  * Reports a function that replaces its producer after one operation has failed, and keeps it after an unknown
- * error of another. The handler that replaces it is called the owner.
+ * error of another. recovery-suspects.ts finds the paths that keep it. The handler that replaces it is called
+ * the owner, because it shows that this function owns the recovery.
  *
  * Reported:
  *   try { await tx.send(record); }
@@ -22,11 +23,12 @@ import { skipsOf } from './skipped-recovery.js';
 /** Whether the owner's recovery shows that the suspect needs one too. */
 function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
   const { error, origin, table, isThrown } = suspect;
-  // With librdkafka, an abort that succeeds shows that the producer still works.
+  // librdkafka refuses to abort after a fatal error, so `await tx.abort(); isHealthy = true;` is right.
   if (error.abort && profileOf(table.client).behaviour.refusesAbortWhenFatal) return false;
-  // If the suspect's error is thrown, an unknown caller may exit. But an owner that replaces the producer and
-  // then throws shows that the function expects to be called again.
+  // If the owner ends in `await renew(); return false;`, a throw of the commit may be meant to stop the
+  // caller. After `await renew(); throw error;` it cannot be: the function expects calls after a throw.
   const mayEndInCaller = isThrown && !owner.throws;
+  // Behind an undecided test, as in `if (!isStopping) await renew()`, the suspect's path may be infeasible.
   const isCertain = origin.doubt === undefined && recoveriesOf(suspect).length === 0;
   return isInTransaction(error) && owner.origin.site !== origin.site && isCertain && !mayEndInCaller;
 }
@@ -58,11 +60,12 @@ export const unrecoveredOperation: Check = (context) => ({
   finish() {
     const suspects = suspectsOf(context);
     const { recoveries, bypasses } = suspects;
-    // A handler that recovers only from listed errors is reported itself, and is no owner.
+    // skipped-recovery.ts reports `if (isFenced(error)) await renew()`. A second report would add nothing.
     const selectiveHandlers = new Set(skipsOf(context).map(({ recovery }) => recovery.handler));
+    // A path that ends in `await producer.disconnect(); throw error;` has given up, and keeps nothing in use.
     for (const suspect of suspects.all.filter((kept) => !isClosed(kept))) {
       const { origin, recovered } = suspect;
-      // A missing `await` is the cause, and has a report of its own.
+      // With `return tx.commit()` in the `try`, the cause is the missing `await`: see bypassed-recovery.ts.
       if (bypasses.byOperation.has(origin.site) && suspects.confirm(suspect, recovered)) continue;
 
       const owner = recoveries.owners.get(origin.begin);

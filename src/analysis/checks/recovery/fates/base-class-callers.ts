@@ -1,5 +1,6 @@
 /*
- * Finds the method of a base class that calls an entry point. It gets the errors, and may recover:
+ * Finds the method of a base class that calls an entry point. That method gets the errors and may recover,
+ * so fates.ts does not count the producer as kept:
  *
  *   // worker.js
  *   export class Worker { async run() { try { await this.tick(); } catch { process.exit(1); } } }
@@ -37,8 +38,8 @@ export function callerInBaseClass(interpreter: Interpreter, entry: Entry): IrFun
   const inheritedArrows = contentsOf(instance)
     .flatMap(functionsIn)
     .filter(({ at }) => at.file !== callee.fn.at.file);
-  // Unlike a method, an arrow function is an entry point even if another member calls it. The base class may
-  // call that member instead, so its name counts too.
+  // With `tick = () => transact(record); step() { return this.tick(); }`, the entry point is `tick`, but the
+  // base class may call `step`. So the names of an arrow function's callers count too.
   const names =
     callee.fn.kind === 'arrow'
       ? [...relevanceOf(interpreter.project.linted, [callee.fn.name ?? '']).names]

@@ -1,6 +1,6 @@
 /*
  * Finds the handlers that would recover, but never get the error, because their `try` returns a promise
- * without `await`:
+ * without `await`. Each is executed once to see what it would do, and bypassed-recovery.ts reports it:
  *
  *   try { return transact(record); } catch (error) { await renew(); throw error; }
  */
@@ -31,10 +31,7 @@ function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord
 }
 
 export class BypassedHandlers {
-  /**
-   * For each failed operation, the recovering handler that its error bypasses. Undefined if the handler does
-   * not recover.
-   */
+  /** For each failed operation, the handler that its error bypasses. Undefined if that would not recover. */
   readonly byOperation = new Map<Site, Bypass | undefined>();
 
   constructor(private readonly interpreter: Interpreter) {}

@@ -1,6 +1,6 @@
 /*
  * Decides whether other code could notice that a producer was closed. A service may close its producer on
- * purpose, fail its health check, and wait to be restarted:
+ * purpose, fail its health check, and wait to be restarted. fates.ts then accepts the missing replacement:
  *
  *   catch (error) { await producer.disconnect(); isHealthy = false; }
  */
@@ -47,9 +47,10 @@ export class CloseWatchers {
    * parameter (`response.send()`), and calls that compute an argument (`format` in `log(format(error))`).
    */
   readonly #nonSignals = new Set<Site>();
-  /** Where the time is stored after a commit, so that a watchdog can see that the commits have stopped. */
+  /** A `lastCommit = Date.now()` after a commit, which shows a health check that the commits have stopped. */
   #heartbeat: Site | undefined;
 
+  /** A read such as `producer.isConnected()`, anywhere in the program. */
   readonly #statusRead = lazy(() => useOfClientMember(this.interpreter, STATUS_MEMBERS));
 
   constructor(private readonly interpreter: Interpreter) {}
@@ -100,7 +101,7 @@ export class CloseWatchers {
     return this.#listenedTo.get(producerKeyOf(untyped(producer)));
   }
 
-  /** An unknown call or a shared write that follows a failure, and that may signal it. */
+  /** A write or a library call that may signal a failure: `isHealthy = false`, or `rmSync('/run/ready')`. */
   #signalAfter(origin: ErrorOrigin): Site | undefined {
     const store = reactionsTo(this.interpreter, origin).find(({ kind }) => kind === 'store');
     if (store) return store.site;
@@ -117,7 +118,7 @@ export class CloseWatchers {
     if (signal) return signal;
     if (!isExportedOrReturned(this.interpreter, producer)) return this.#statusRead();
 
-    // Any code that gets the producer may test it, so name its creation, or else the failed call.
+    // After `export { producer }`, any importer may test it. Point to its creation, or else the failed call.
     const creation = producer.kind === 'term' ? producer.site : undefined;
     return creation ?? origin.site;
   }

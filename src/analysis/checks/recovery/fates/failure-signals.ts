@@ -1,7 +1,8 @@
 /*
- * Records how a call tells other code about a failure: by passing its error on, or through shared state.
- * A write such as `this.hasFailed = true` is a signal. `this.batch = []`, `failures++` and
- * `lastRun = Date.now()` are not, because they do not say that the producer is broken.
+ * Records how a call tells other code about a failure: by passing its error on, or through shared state. A
+ * check such as swallowed.ts then stays silent, and asks for this through fates.ts. `this.hasFailed = true`
+ * is a signal. `this.batch = []`, `failures++` and `lastRun = Date.now()` do not say that the producer is
+ * broken.
  */
 import { appendTo } from '../../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
@@ -15,7 +16,11 @@ import type { Exit, Interpreter } from '../../../engine/interpreter.js';
 import type { Observer } from '../../../kafka/events.js';
 import { surfacedAtExit } from '../../queries/exits.js';
 
-/** Whether a value is what the call has read from this same variable or field. A variable's name is empty. */
+/**
+ * Whether a write only puts back what the call has read, as in `const batch = buffer; ...; buffer = batch`.
+ *
+ * @param name - The name of the field, or an empty string for a variable.
+ */
 function isRestored(value: Value | undefined, address: Value, name: string): boolean {
   if (value?.kind !== 'term') return false;
   if (value.op === 'typed') return isRestored(value.args[0], address, name);
@@ -47,9 +52,9 @@ function signalsIn(state: State): string[] {
 }
 
 /**
- * Whether a path has tested a counter, or has tested a shared flag inside the error's handler:
- * `if (attempts === 0) throw error` or `if (!isStopping) throw error`. The analysis follows both sides of
- * such a test, but the real program may take this side after every failure.
+ * Whether a path has tested a counter, or a shared flag inside the error's handler, as in
+ * `if (isStopping) return; throw error;`. The analysis follows both sides of such a test, but the real
+ * program may throw after every failure, so the other side does not prove that the error is swallowed.
  */
 const isGuardedByCounterOrFlag = ({ facts }: State, { handler }: ErrorOrigin): boolean =>
   facts.some(

@@ -1,6 +1,6 @@
 /*
- * Records what each failure writes, and tells whether a later test reads it. In this code, `wanted` is such
- * failure state:
+ * Records what each failure writes, and tells producer-uses.ts whether a later test reads it. Such a test may
+ * lead to a recovery, so its other side does not prove a reuse. Here `wanted` is the failure state:
  *
  *   if (built !== wanted) await renew();
  *   try { await transact(record); } catch { wanted++; }
@@ -38,22 +38,17 @@ function sidesOfComparison(test: Term): [measured: Value | undefined, limit: Val
 }
 
 /**
- * Whether a value may depend on any state: it is joined from several, or a function of the project that was
- * skipped has returned it.
+ * Whether a value may depend on any state: it is joined from several values, or is the result of a function
+ * that was not executed, as in `if (!(await isHealthy())) await renew()`.
  */
 function isOpaque(interpreter: Interpreter, value: Value): boolean {
   const callee = value.kind === 'term' && value.op === 'call' ? value.args[0] : undefined;
-  if (!callee) {
-    return isJoined(value);
-  }
+  if (!callee) return isJoined(value);
   return isFunction(callee) || nameIn(callee, 'function') !== undefined || interpreter.isLazy(callee);
 }
 
 export class FailureState {
-  /**
-   * For each failed operation, the values that its paths have stored or changed, each with the variants of
-   * those paths.
-   */
+  /** For each failed operation, the values that its paths have written, each with those paths' variants. */
   readonly #byOperation = new Map<Site, Map<Value, bigint>>();
 
   constructor(private readonly interpreter: Interpreter) {}
@@ -65,14 +60,12 @@ export class FailureState {
     }
   }
 
-  /** A test of whether a value was written after these errors. Undefined if nothing was. */
+  /** Returns a predicate for the values that were written after these errors. Undefined if none was. */
   #writtenBy(errors: readonly ErrorRecord[]): ((value: Value) => boolean) | undefined {
     const origins = errors
       .flatMap((error) => error.origins)
       .filter(({ site }) => this.#byOperation.has(site));
-    if (origins.length === 0) {
-      return undefined;
-    }
+    if (origins.length === 0) return undefined;
     return (value) =>
       origins.some(({ site, mask }) => mask & (this.#byOperation.get(site)?.get(value) ?? 0n));
   }
@@ -81,9 +74,7 @@ export class FailureState {
   #partsOf(value: Value): Value[] {
     const { awaited, values } = this.interpreter;
     const operandsOf = (part: Value): Value[] => {
-      if (part.kind !== 'term') {
-        return [];
-      }
+      if (part.kind !== 'term') return [];
       // The size of a non-empty list is a `Local` counter whose site is the address of that list.
       if (part.op === 'counter') {
         return part.site && hasFlag(part, Flag.Local) ? [values.ref(part.site)] : [];
@@ -145,12 +136,8 @@ export class FailureState {
 
 /** Whether the first failure reaches a limit, as with `failures > 0`, `failures === 1` and `failedAt > 0`. */
 function isReachedAtOnce(test: Term, quantity: Value, limit: Value): boolean {
-  if (limit.kind !== 'constant' || isCountdown(quantity)) {
-    return false;
-  }
-  if (hasFlag(quantity, Flag.Volatile)) {
-    return true;
-  }
+  if (limit.kind !== 'constant' || isCountdown(quantity)) return false;
+  if (hasFlag(quantity, Flag.Volatile)) return true;
 
   // `failures > limit` holds after one failure if the limit is 0. The other tests do if it is at most 1.
   const isStrict = test.op === '<' && test.args[0] === limit;

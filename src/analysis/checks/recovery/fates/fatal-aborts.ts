@@ -1,6 +1,9 @@
 /*
  * Finds the aborts whose failure always ends the program. librdkafka refuses to abort after a fatal error, so
- * a program that exits or stops whenever its abort fails never continues with an unusable producer.
+ * a program that exits or stops whenever its abort fails never continues with an unusable producer, and
+ * fates.ts does not count this one as kept:
+ *
+ *   catch (error) { console.warn(error); await producer.abort().catch(() => process.exit(1)); }
  */
 import { profileOf } from '../../../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
@@ -14,18 +17,18 @@ import type { Observer } from '../../../kafka/events.js';
 const isRefusableAbort = ({ table }: ErrorRecord): boolean =>
   table?.operation === 'abort' && profileOf(table.client).behaviour.refusesAbortWhenFatal;
 
+/** Its answers are final once all entry points have run. */
 export class FatalAborts implements Observer {
   /** For each abort that has failed, whether every path from its failure has ended the program. */
   readonly #isFatal = new Map<Site, boolean>();
   /** The same, where a path may also have replaced the producer. */
   readonly #isRecovered = new Map<Site, boolean>();
-
   /** The entry point of each abort that has failed. */
   readonly #entryOfAbort = new Map<Site, IrFunction>();
 
   constructor(private readonly coverage: Coverage) {}
 
-  /** Looks an abort up in one of the first two maps. If pruning dropped all its paths, they may recover. */
+  /** The verdict on an abort. If pruning has dropped all paths from its failure, they may have recovered. */
   #holds(verdicts: ReadonlyMap<Site, boolean>, abort: Site | undefined): boolean {
     if (!abort) return false;
     const entry = this.#entryOfAbort.get(abort);
@@ -39,22 +42,19 @@ export class FatalAborts implements Observer {
 
   /** @param endsProgram - The path has exited or stopped. Otherwise it returns, throws or begins again. */
   #note(errors: readonly ErrorRecord[], endsProgram: boolean): void {
-    for (const error of errors) {
-      if (!isRefusableAbort(error)) continue;
-      // An abort's entry in the map stays true only while `holds` is true on every path.
-      const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
-        // A path that continues counts only if it is certain. One behind an undecided test, such as
-        // `if (isShuttingDown) return`, may be infeasible.
-        for (const { site } of error.origins.filter(({ doubt }) => holds || !doubt)) {
-          // If the abort was repeated, its last failure decides for the first attempt too.
-          const firstAttempt = errors[0]?.abort;
-          for (const abort of firstAttempt ? [site, firstAttempt] : [site]) {
-            verdicts.set(abort, holds && verdicts.get(abort) !== false);
-          }
-        }
-      };
-      record(this.#isFatal, endsProgram);
-      record(this.#isRecovered, endsProgram || has(error, Status.Replaced));
+    // If the abort was repeated, its last failure decides for the first attempt too.
+    const firstAttempt = errors[0]?.abort;
+    for (const error of errors.filter(isRefusableAbort)) {
+      for (const { site, doubt } of error.origins) {
+        const aborts = firstAttempt ? [site, firstAttempt] : [site];
+        const record = (verdicts: Map<Site, boolean>, holds: boolean): void => {
+          // Ignore a path that goes on behind an undecided test: `if (isStopping) return; process.exit(1);`
+          if (!holds && doubt) return;
+          for (const abort of aborts) verdicts.set(abort, holds && verdicts.get(abort) !== false);
+        };
+        record(this.#isFatal, endsProgram);
+        record(this.#isRecovered, endsProgram || has(error, Status.Replaced));
+      }
     }
   }
 
@@ -66,10 +66,7 @@ export class FatalAborts implements Observer {
     if (operation === 'begin') this.#note(state.errors, false);
   };
 
-  /**
-   * Whether every failure of this abort ends the program, so that a path which gets past it has a usable
-   * producer. The answer is final once all entry points have run.
-   */
+  /** Whether every failure of this abort ends the program, so that a path past it has a usable producer. */
   endsProgram(abort: Site | undefined): boolean {
     return this.#holds(this.#isFatal, abort);
   }

@@ -1,7 +1,8 @@
+/* The possible fates of a producer after an error, and which count as kept. fates.ts computes them. */
 import type { ErrorOrigin } from '../../../domain/errors.js';
 import type { SilenceReason } from '../../silence-reason.js';
 
-/** What becomes of the producer after an error. fates.ts computes it. */
+/** What becomes of the producer after an error. */
 export type Fate =
   /** The process ends, or begins no further transaction. */
   | 'exits'
@@ -42,10 +43,7 @@ export interface Ending {
 /** Whether a later call can get a broken producer. */
 export const isKeptAfterCall = (fate: Fate): boolean => fate === 'kept' || fate === 'kept-unless-exit';
 
-/**
- * Whether a use of the producer before the failed call returns, as in its handler or its loop, gets a broken
- * producer.
- */
+/** Whether the failed call itself, in its handler or its loop, can go on with a broken producer. */
 export const isKeptInCall = (fate: Fate): boolean => fate === 'stopped' || isKeptAfterCall(fate);
 
 /** Whether the program has neither stopped nor replaced the producer, even if that still works. */

@@ -1,4 +1,7 @@
-/* Tells whether a call can follow the one that has failed, and whether that call can get its producer. */
+/*
+ * Tells whether a call can follow the one that has failed, and whether its producer outlives it. A broken
+ * producer that nobody uses again needs no recovery, so endings.ts and kept-errors.ts ask here first.
+ */
 import { addTo } from '../../../../support/multimap.js';
 import type { ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
@@ -20,7 +23,7 @@ export class Lifetimes implements Observer {
   readonly #makers = new Map<Value, IrFunction | undefined>();
   /** For each producer, the entry points that do more with it than close it. */
   readonly #users = new Map<Value, Set<IrFunction>>();
-  /** For a method of `new Sink()` or `new Writable({ write })`, the route that makes that call. */
+  /** For each method of an object such as `new Writable({ write })`, the route that constructs the object. */
   readonly #methodMakers = new Map<IrFunction, IrFunction>();
 
   constructor(private readonly interpreter: Interpreter) {}
@@ -51,14 +54,14 @@ export class Lifetimes implements Observer {
     const { isResultDiscarded, repeats, runsOnce } = behaviourOf(entry);
     if (kind === 'exit' || kind === 'side' || runsOnce || state.marks & STOPPED) return false;
 
-    // A throw ends the process if nothing catches it, as in a listener or a timer.
+    // Nothing catches the throw in `setInterval(async () => { throw error; })`, so it ends the process.
     const isCrash = kind === 'throw' && (isResultDiscarded ?? repeats === 'after-return');
     return !isCrash && !isArgument(producer, site);
   }
 
   /**
-   * Whether a producer outlives the object that has a method, because each request creates such an object
-   * around a shared producer. Final once all entry points have run.
+   * Whether a method's object is created for each request, around a producer that is not. A failure that
+   * destroys such a stream then leaves the producer in use. Final once all entry points have run.
    */
   outlives(producer: Value, method: IrFunction): boolean {
     const maker = this.#methodMakers.get(method);

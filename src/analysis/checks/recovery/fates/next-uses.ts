@@ -48,10 +48,12 @@ function nextUsesOf(error: ErrorRecord, uses: readonly ProducerUse[]): readonly 
   return inOwnNextCall.length > 0 ? inOwnNextCall : deciding;
 }
 
-/** The variants that are recovered from on the other side of a test, or on any path through a handler. */
+/**
+ * The variants that recover on a path which differs from a reuse at this branch: the other side of a test
+ * such as `if (built !== wanted)`, or any path through a framework's error handler.
+ */
 function variantsRecoveredBeside(branch: RecoveryBranch, uses: readonly ProducerUse[]): bigint {
   if (branch.kind === 'limit') return 0n; // `failures >= 5` recovers too late
-  // A handler has no other side: its alternatives are the other paths through the same handler.
   const alternative = branch.kind === 'test' ? { ...branch, side: !branch.side } : branch;
   return variantsWhere(
     uses,
@@ -67,14 +69,14 @@ function isAvoidable(reuse: ProducerUse, origin: ErrorOrigin, uses: readonly Pro
 }
 
 /**
- * The variants that cause a recovery. A call that creates its own producer anyway has not recovered: the
- * failure must be the cause.
+ * The variants that cause a recovery, as with `if (isBroken) await renew()`. A call that creates its own
+ * producer anyway has not recovered.
  */
 function recoveredVariants(nextUses: readonly ProducerUse[], hasStored: boolean): bigint {
   function isDueToFailure({ kind, time, readsFailureState, branches }: ProducerUse): boolean {
     // A path has branches only behind a test of what the failure wrote, or inside an error handler.
     const mayKnowOfFailure = readsFailureState || hasStored || branches.length > 0;
-    // An exit in the next iteration of the failed loop counts even if no test shows the failure as its cause.
+    // `catch (error) { stream.destroy(error); }` ends a loop over that stream without any test.
     return mayKnowOfFailure || (kind === 'stops' && time === 'next-iteration');
   }
   return variantsWhere(nextUses, (use) => isRecovery(use) && isDueToFailure(use));

@@ -1,4 +1,8 @@
-/* Tells whether the producer that follows a close or a replacement works. */
+/*
+ * Tells whether the next transaction gets a working producer after a handler has closed or replaced the
+ * failed one. half-recovery.ts reports the defects, unless producer-uses.ts has seen a path complete the
+ * recovery.
+ */
 import { profileOf } from '../../../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord } from '../../../domain/errors.js';
 import { isUninitialised } from '../../../domain/sessions.js';
@@ -21,7 +25,7 @@ export type Defect = 'closed' | 'reconnected' | 'stale' | 'unconnected' | 'unini
 
 /** The step of its set-up that a new producer lacks. */
 function missingStepOf({ session, client }: OperationEvent): Defect | undefined {
-  if (session.isEscaped) return undefined; // unknown code may set it up
+  if (session.isEscaped) return undefined; // a library's `await setUp(producer)` may connect it
   const { needsConnect, initialisedBy } = profileOf(client).behaviour;
   if (needsConnect && session.setup === 'new') return 'unconnected';
   return initialisedBy === 'init' && isUninitialised(session) ? 'uninitialised' : undefined;
@@ -31,16 +35,15 @@ function missingStepOf({ session, client }: OperationEvent): Defect | undefined 
 export function defectAt(event: OperationEvent, error: ErrorRecord): Defect | undefined {
   const { producer, session, client } = event;
   if (producer !== error.producer) return missingStepOf(event);
-  // A wrapper may open another producer after a close, as in `await producer.close(); await
-  // producer.connect();`.
+  // A wrapper may open another producer in the `connect()` that follows its `close()`.
   if (profileOf(client).isJavaPort && session.isEscaped) return undefined;
   if (has(error, Status.Replaced)) return 'stale';
   return has(error, Status.Reconnected) || !session.isClosed ? 'reconnected' : 'closed';
 }
 
 /**
- * Whether a path has asked the program to stop: it has closed a server, or settled a promise that was created
- * outside the failed loop.
+ * Whether a path has asked its loop to stop, so that the next begin may never run. It has called something
+ * like `controller.abort()`, or settled a promise from outside the loop, as `stopped.resolve()` does.
  */
 function hasAskedToStop({ marks, heap }: State, { loop }: ErrorRecord): boolean {
   if (marks & STOPPED) return true;
@@ -69,8 +72,8 @@ export function completesRecovery(event: OperationEvent, error: ErrorRecord): bo
 }
 
 /**
- * Whether a path ends so that it needs no other producer. Closing and throwing is a way to stop a consumer or
- * a job, whose crash listener may exit. A route's throw stops nothing: the server answers, and keeps running.
+ * Whether a path ends so that it needs no other producer. `await producer.disconnect(); throw error;` is a
+ * way to stop a consumer or a job. In a route it stops nothing: the server answers, and keeps running.
  */
 export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
   if (kind === 'throw') return entry.kind !== 'request' && !has(error, Status.Replaced);

@@ -1,6 +1,7 @@
 /*
  * Records what happens to a failed producer on each path: in its handler, in the next iteration and in the
- * next call. next-uses.ts compares those paths.
+ * next call. For that, the engine calls an entry point a second time from the state that a failure has left.
+ * next-uses.ts compares the recorded uses, and its header has an example.
  */
 import { appendTo } from '../../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
@@ -28,10 +29,7 @@ import { producerKeyOf } from '../../queries/report-sites.js';
 /** Something that the failure wrote has decided a test, as `failures > 0` is decided after `failures++`. */
 const READS_FAILURE_STATE = newMark();
 
-/**
- * The second call has created the failed producer again, or has reconnected it with a client for which that
- * is as good.
- */
+/** The second call has created the failed producer anew, or has reconnected one that a reconnect renews. */
 const IS_RENEWED = newMark();
 
 export interface ProducerUse {
@@ -45,6 +43,7 @@ export interface ProducerUse {
   readonly site: Site;
   readonly error: ErrorRecord;
   readonly origin: ErrorOrigin;
+  /** The tests of failure state and the error handlers that the path has passed since the failure. */
   readonly branches: readonly RecoveryBranch[];
   /** Where it happens: before the failed call or iteration is over, or in the next one. */
   readonly time: 'at-once' | 'next-iteration' | 'next-call';
@@ -125,7 +124,7 @@ export class ProducerUses {
     }
     if (isRenewal(event)) return 'replaces';
     if (operation === 'close') {
-      // A close after a loop is the shutdown, which follows the reuse.
+      // A `finally { await producer.disconnect(); }` around a loop comes too late for the next iteration.
       return this.#timeOf(error) === 'next-iteration' ? undefined : 'closes';
     }
 
@@ -136,6 +135,7 @@ export class ProducerUses {
     // A new producer is the same value as the old one if the same line has created both.
     const isNew = this.#isSecondCall ? (state.marks & IS_RENEWED) !== 0 : has(error, Status.Replaced);
     if (isNew) return 'replaces';
+    // After `catch (error) { stream.destroy(error); }`, a loop over that stream has no further iteration.
     return error.loop && state.marks & STOPPED_BY_FAILURE ? 'stops' : 'reuses';
   }
 
@@ -159,7 +159,7 @@ export class ProducerUses {
     if (this.#isSecondCall && isRenewal(event)) state.marks |= IS_RENEWED;
   };
 
-  /** Notes an exit or a replacement, if the path's only error may be the refusal of a closed producer. */
+  /** Call it at an exit or a replacement. It counts if a closed producer may have raised the only error. */
   #noteRecoveryFromRefusal({ errors: [error, secondError] }: State): void {
     if (error && !secondError && mayBeRefusal(error)) {
       this.#recoveredFromRefusal.add(producerKeyOf(error.producer));
@@ -212,9 +212,7 @@ export class ProducerUses {
     },
     tookSide: (state, test, side, { loopExit }, site) => {
       // The counter of a loop is increased after a failure too, but it does not record the failure.
-      if (loopExit && hasFlag(test, Flag.Counter)) {
-        return;
-      }
+      if (loopExit && hasFlag(test, Flag.Counter)) return;
       const reading = this.#failureState.readingOf(this.#errorsOf(state), test, side);
       if (reading === 'reads' || reading === 'limit-reached') {
         const kind = reading === 'reads' ? 'test' : 'limit';
@@ -222,9 +220,7 @@ export class ProducerUses {
       }
     },
     replacing: (state, site) => {
-      for (const error of this.#errorsOf(state)) {
-        this.#add(state, error, 'replaces', site);
-      }
+      for (const error of this.#errorsOf(state)) this.#add(state, error, 'replaces', site);
       this.#noteRecoveryFromRefusal(state);
     },
     created: ({ state, created, site }) => {
@@ -259,10 +255,7 @@ export class ProducerUses {
     return (this.#byOperation.get(site) ?? []).filter((use) => overlap(use.origin.mask, mask));
   }
 
-  /**
-   * Whether every path of an error has stopped the server, the timer or the consumer that would make the next
-   * call.
-   */
+  /** Whether every path of an error has stopped the server, timer or consumer that makes the next call. */
   hasStopped(error: ErrorRecord): boolean {
     return this.#hasStopped.get(error) === true;
   }

@@ -1,6 +1,6 @@
 /*
  * Finds the exported functions that connect the same producer on every call. Their `disconnect()` is no
- * recovery, because the next call connects the failed producer again, which does not make it usable:
+ * recovery, so swallowed.ts ignores it: the next call connects the failed producer, which stays unusable.
  *
  *   export async function publish(record) {
  *     await producer.connect();
@@ -19,16 +19,14 @@ import { addTo } from '../../../../support/multimap.js';
 export class Reconnects {
   /** For each exported entry point, the producers that it connects and has not created. */
   readonly #producers = new Map<Site, Set<Value>>();
-  /**
-   * The calls of `connect()` that are reached from the top level, a route or the like. The paths from there
-   * show whether a second call follows, so nothing has to be assumed.
-   */
+  /** The connects that a route or the top level reaches. Their paths show whether another call follows. */
   readonly #connectsWithKnownCallers = new Set<Location>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
   readonly called = ({ name, client, producer, invocation: { site, state } }: ClientCall): void => {
-    // The other clients either refuse a second connect even after a success, or are renewed by it.
+    // Only a client that initialises its producer at the first begin keeps the failure across a reconnect.
+    // The others refuse a second connect even after a success, or are renewed by it.
     if (name !== 'connect' || profileOf(client).behaviour.initialisedBy !== 'begin') return;
     if (this.interpreter.entry?.kind !== 'exported') this.#connectsWithKnownCallers.add(site.at);
     if (this.#connectsWithKnownCallers.has(site.at) || !state.isOnSuccessPath) return;

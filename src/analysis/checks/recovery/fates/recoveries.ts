@@ -1,6 +1,9 @@
 /*
  * Records where handlers recover, by replacing or closing the producer or stopping the program, and which
- * errors of each operation get there.
+ * errors of each operation get there. recovery-suspects.ts compares these paths with those that keep the
+ * producer. Here the recovery is at `renew()`, and only the fencing errors reach it:
+ *
+ *   catch (error) { if (isFenced(error)) await renew(); throw error; }
  */
 import {
   has,
@@ -35,15 +38,15 @@ export interface Recovery {
 export interface Recovered {
   /** The first step of each recovery. */
   readonly bySite: Map<Site, Recovery>;
-  /** The steps that give up the producer, also after a close. */
+  /** The places where the producer is dropped or replaced, even if a close came first. */
   readonly replacements: Map<Site, Recovery>;
   /** The variants after which some path replaces the producer. */
   replaced: bigint;
   /** Whether such a path then throws out of its entry point. */
   throwsAfterReplacing: boolean;
   /**
-   * The keys of the reactions (unknown calls and shared stores) on paths that also replace the producer or
-   * exit. Since those paths recover by other means, these reactions are not the recovery.
+   * The keys of the unknown calls and shared writes that the recovering paths have too. Those paths recover
+   * by other means, so `audit` is not the recovery in `audit(error); if (isFenced(error)) await renew();`.
    */
   readonly incidental: Set<string>;
 }
@@ -93,9 +96,7 @@ export class Recoveries {
     for (const origin of origins) {
       this.#recoveredOf(origin).throwsAfterReplacing = true;
       const owner = this.owners.get(origin.begin);
-      if (owner) {
-        owner.throws = true;
-      }
+      if (owner) owner.throws = true;
     }
   }
 
@@ -146,7 +147,7 @@ export class Recoveries {
     }
   }
 
-  /** Records a path that only stops its server, timer or consumer. Its last test is used as the place. */
+  /** Records `if (isFenced(error)) server.close()` as a recovery, at the place of that test. */
   #noteStop({ origins }: ErrorRecord): void {
     for (const origin of origins) {
       const choice = origin.choices.at(-1);
@@ -206,9 +207,7 @@ export class Recoveries {
     this.#addReactions(origin, stores);
     for (const { site } of stores) this.#add(origin, site, choice?.handler, 'replacements');
     // A write such as `failures++` is not among the reactions, so the test before it stands for the recovery.
-    if (stores.length === 0 && choice) {
-      this.#add(origin, choice.site, choice.handler);
-    }
+    if (stores.length === 0 && choice) this.#add(origin, choice.site, choice.handler);
   }
 
   /** Records an event as a recovery: `if (isFenced(error)) this.emit('fatal')` leaves that to a listener. */
@@ -216,11 +215,8 @@ export class Recoveries {
     this.#addReactions(origin, eventsAfter(this.interpreter, origin));
   }
 
-  /**
-   * The recoveries that a path could have reached. For a path that has already closed its producer, only the
-   * replacements count.
-   */
-  openTo(error: ErrorRecord, { site }: ErrorOrigin): Recovered | undefined {
+  /** The recoveries that a path could have reached. After a close, only a replacement is left to do. */
+  availableTo(error: ErrorRecord, { site }: ErrorOrigin): Recovered | undefined {
     const all = this.byOperation.get(site);
     return all && has(error, Status.ClosedOrReplaced) ? { ...all, bySite: all.replacements } : all;
   }
@@ -243,6 +239,7 @@ export class Recoveries {
   ): SilenceReason | undefined {
     const mayRecover = ({ key, kind, callee, site }: Reaction): boolean => {
       if (recovering?.incidental.has(key)) return false;
+      // A call on the request, such as `next(error)`, only answers it.
       if (kind === 'call') return !isOnRequest(callee);
       return kind === 'store' && !isReused && !recovering?.bySite.has(site);
     };

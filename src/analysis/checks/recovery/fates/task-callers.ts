@@ -1,6 +1,10 @@
 /*
- * A task queue passes its worker's error to the code that added the task. The engine does not follow that
- * path, so this file inspects the IR instead.
+ * Finds code that may recover from the error of a queued task. A queue passes its worker's error to the code
+ * that added the task. The engine does not follow that path, so this file searches the IR by name for
+ * fates.ts:
+ *
+ *   const tasks = queue(transact, 1);
+ *   tasks.error(() => renew());
  */
 import { oncePer } from '../../../../support/memoize.js';
 import { contains } from '../../../domain/sites.js';
@@ -23,10 +27,7 @@ const RECOVERING: readonly string[] = [
   'HighLevelProducer',
 ];
 
-/**
- * A function of the module that may receive the error of a task and then close or replace a producer,
- * or end the process.
- */
+/** A function that may get the error of a task, and that closes or replaces a producer, or exits. */
 export const recoveringTaskCallerIn = oncePer((module: IrModule): IrFunction | undefined => {
   const withCallers = (names: readonly string[]): Set<string> =>
     new Set([...names, ...relevanceOf(module, names).names]);
