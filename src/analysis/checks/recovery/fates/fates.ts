@@ -43,7 +43,7 @@ import { Reconnects } from './reconnects.js';
 import { recoveringTaskCallerIn } from './task-callers.js';
 import { UnseenEffects } from './unseen-effects.js';
 
-/** The generator in `for await (const producer of producers())`. It may yield new ones. */
+/** The generator in `for await (const producer of producers())`. It is not executed, and may recover. */
 function generatorOf(producer: Value): IrFunction | undefined {
   for (const owner of ownersOf(producer)) {
     if (owner.kind === 'closure' && owner.fn.isGenerator) return owner.fn;
@@ -113,6 +113,7 @@ export class Fates {
     }
   };
 
+  /** Whether the program recovers before it uses the producer again. next-uses.ts explains the answers. */
   #recovers(error: ErrorRecord, origin: ErrorOrigin): 'yes' | 'may' | 'no' {
     const hasStored = reactionsTo(this.interpreter, origin).some(({ kind }) => kind === 'store');
     return recoversBeforeReuse(this.#uses.after(origin), error, origin, hasStored);
@@ -221,7 +222,7 @@ export class Fates {
     const stop =
       this.#uses.hasStopped(error) && (stoppingCallsOf(interpreter).get(origin.site) ?? origin.site);
     const watcher = this.#staysClosed(error, origin) && this.#watchers.watcherOf(error.producer, origin);
-    // The first fate that has a reason is the answer.
+    // The first fate that has a reason is the answer. fate.ts says what each one means.
     const verdicts: ExplainedFate[] = [
       { fate: 'unknown', silenceReason: this.#recoveryElsewhere(error, origin, events[0]) },
       { fate: 'closed', silenceReason: silenceReasonAt(watcher, 'close-noticed') },
@@ -256,7 +257,7 @@ export class Fates {
     );
   }
 
-  /** Whether all that a failure leads to is a log, a metric, a response or an abort. An exit is more. */
+  /** Whether all that a failure leads to is a log, a metric, a response or an abort, and no path exits. */
   onlyLogsAndResponds(origin: ErrorOrigin): boolean {
     return this.unseenEffects.onlyLogsAndResponds(origin) && !this.#uses.after(origin).some(isImmediateStop);
   }
