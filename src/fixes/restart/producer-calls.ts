@@ -79,8 +79,9 @@ const isAssignmentTo = (field: TSESTree.Node, node: TSESTree.Node): node is TSES
 /** The call in `producer.send(record)`, given its `producer`. */
 function javaCallOn(receiver: TSESTree.Node): TSESTree.Node | undefined {
   const { parent: method } = receiver;
-  if (method?.type !== T.MemberExpression || method.object !== receiver || !isCalled(method))
+  if (method?.type !== T.MemberExpression || method.object !== receiver || !isCalled(method)) {
     return undefined;
+  }
   return method.parent.type === T.CallExpression && isJavaCall(method.parent) ? method.parent : undefined;
 }
 

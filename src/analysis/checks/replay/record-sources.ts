@@ -121,8 +121,9 @@ export function isMadeFrom(event: OperationEvent, error: ErrorRecord, call: Fram
 
   const sources = sourcesOf(event, bodyOf(interpreter.values, event), data);
   const computed = sources.filter((source): source is Term => source.kind === 'term' && !data.has(source));
-  if (hasNewSource(event, error, call, computed) || readsDrainedList(event, error, sources, inputs))
+  if (hasNewSource(event, error, call, computed) || readsDrainedList(event, error, sources, inputs)) {
     return false;
+  }
 
   // The records contain an argument such as `order`. An imported library is no data, even as an argument.
   if (sources.some((source) => data.has(source) && nameIn(source, 'library') === undefined)) return true;
