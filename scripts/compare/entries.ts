@@ -1,6 +1,6 @@
 // The results of `check` as text that does not depend on the machine.
 
-import { notePlace, type Edit, type RecipePointer, type Report } from '../../src/cli/check/result.js';
+import { notePlace, type TextEdit, type RecipePointer, type Report } from '../../src/cli/check/result.js';
 import type { CheckRun } from './run-check.js';
 
 /** A report, a note, or a file that could not be checked. */
@@ -10,7 +10,7 @@ export interface Entry {
   readonly details: readonly string[];
 }
 
-const fixLine = (tier: string, { description, range, text }: Edit & { description: string }): string =>
+const fixLine = (tier: string, { description, range, text }: TextEdit & { description: string }): string =>
   `${tier}: ${description} [${range.join('-')}] ${JSON.stringify(text)}`;
 
 /** Leaves out the start of the command, which is the path of the build. */

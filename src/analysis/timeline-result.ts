@@ -62,7 +62,7 @@ export type UnseenReason =
   | 'same-records';
 
 /** Lines and columns start at 1. */
-export interface Position {
+export interface TextPosition {
   /** The absolute path of a file other than the analysed one. */
   readonly file?: string;
   readonly line: number;
@@ -73,7 +73,7 @@ export interface TimelineStep {
   readonly kind: StepKind;
   /** Set for an `unseen` step, unless the reason is unknown code. */
   readonly reason?: UnseenReason | undefined;
-  readonly at: Position;
+  readonly at: TextPosition;
 }
 
 /** One path after an error. It has no steps if the analysis lost the path. */
@@ -88,7 +88,7 @@ export interface Timeline {
 }
 
 /** A mistake, and the variants of an error that lead to it. */
-export interface Coverage<Finding> {
+export interface MistakeCoverage<Finding> {
   /** The finding that is reported for it; undefined if that is reported in another file. */
   readonly finding: Finding | undefined;
   readonly kind: FindingKind;
@@ -98,12 +98,12 @@ export interface Coverage<Finding> {
 /** What follows the errors of one origin. */
 export interface Handling<Finding> {
   readonly timelines: readonly Timeline[];
-  readonly coverage: readonly Coverage<Finding>[];
+  readonly coverage: readonly MistakeCoverage<Finding>[];
 }
 
 export interface RecordedCall<Finding> extends Handling<Finding> {
   readonly table: VariantTable;
-  readonly at: Position;
+  readonly at: TextPosition;
   /** The source text of the call. */
   readonly text: string;
 }
@@ -113,7 +113,7 @@ export interface RecordedTransaction<Finding> {
   readonly kind: 'transaction' | 'producer';
   readonly client: ClientId;
   /** Undefined for a transaction that an entry point receives. */
-  readonly begin: Position | undefined;
+  readonly begin: TextPosition | undefined;
   /**
    * The begin, the call in the analysed file that leads to it, or the function that receives the transaction.
    */
@@ -122,7 +122,7 @@ export interface RecordedTransaction<Finding> {
   /** The application's own errors while the transaction is open. */
   readonly applicationErrors: Handling<Finding>;
   /** The mistakes that need no error. */
-  readonly withoutError: readonly Coverage<Finding>[];
+  readonly withoutError: readonly MistakeCoverage<Finding>[];
 }
 
 export interface Timelines<Finding, Limit> {

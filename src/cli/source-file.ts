@@ -1,6 +1,6 @@
 /*
  * Reads one file for a command. `readSourceFile` gives its text and configuration, and `parseSourceFile` what
- * the analysis takes: `analysisOf(sourceCode, context)`. Each gives a `Failure` instead if it cannot.
+ * the analysis takes: `analysisOf(sourceCode, context)`. Each gives a `ReadFailure` instead if it cannot.
  */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
@@ -33,7 +33,7 @@ export interface SourceFile {
 }
 
 /** Why a file was not read. */
-export interface Failure {
+export interface ReadFailure {
   /** `crashed`: a parser or a rule threw. */
   readonly failure: 'unreadable' | 'syntax' | 'crashed';
   /** A line for the user. It starts with the file's name. */
@@ -100,7 +100,7 @@ export async function readSourceFile(
   path: string,
   configuration: Configuration,
   isWanted = false,
-): Promise<SourceFile | SkippedFile | Failure> {
+): Promise<SourceFile | SkippedFile | ReadFailure> {
   const name = relativePath(path, configuration.cwd);
   const config = await configuration.configOf(path, isWanted);
   const ignored = configuration.needsRules
@@ -141,7 +141,7 @@ function lintWith(
   languageOptions: Linter.LanguageOptions,
   file: SourceFile,
   { rules, severities, options, fixes }: RuleSet,
-): LintedFile | Failure {
+): LintedFile | ReadFailure {
   const { ruleIds, settings, noInlineConfig } = file.config;
   const idOf = (name: string): string => idOfRule(ruleIds, name, (id) => file.text.includes(id));
   let parsed: ParsedFile | undefined;
@@ -206,7 +206,7 @@ const FLOW_ADVICE = 'Flow needs a parser of its own: pass an ESLint configuratio
 const isFlow = ({ text }: SourceFile): boolean => /^[/* \t]+@(?:no)?flow\b/m.test(text);
 
 /** Parses a file and runs rules on it. Nothing is written. */
-export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile | Failure {
+export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile | ReadFailure {
   const { languageOptions } = file.config;
   try {
     const first = lintWith(languageOptions, file, ruleSet);
@@ -230,7 +230,7 @@ export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile |
   }
 }
 
-export const parseSourceFile = (file: SourceFile): ParsedFile | Failure =>
+export const parseSourceFile = (file: SourceFile): ParsedFile | ReadFailure =>
   lintSourceFile(file, { rules: {}, severities: {} });
 
 /**
@@ -238,7 +238,7 @@ export const parseSourceFile = (file: SourceFile): ParsedFile | Failure =>
  *
  * @throws UsageError if the cause is in the configuration, so that it would recur for every file.
  */
-export function crashOf({ name }: SourceFile, error: unknown): Failure {
+export function crashOf({ name }: SourceFile, error: unknown): ReadFailure {
   // ESLint adds lines of its own to the message.
   const [reason = ''] = reasonOf(error).split('\n');
   if (error instanceof ConfigurationError) throw new UsageError(`${name}: ${reason}`, { cause: error });

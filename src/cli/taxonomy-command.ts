@@ -3,7 +3,7 @@ import { knownNames, rowsCalled, type Called } from '../clients/called.js';
 import { constantsOf, profileOf, profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
 import type { Paint } from './terminal/paint.js';
 import { HEADINGS } from './map/words.js';
-import { wrapped } from './terminal/wrap.js';
+import { wrappedLines } from './terminal/wrap.js';
 import {
   CATEGORIES,
   categoryDoc,
@@ -96,23 +96,23 @@ function tableText(width: number, paint: Paint): string {
   for (const category of CATEGORIES) {
     out.push(
       paint('strong', HEADINGS[category]),
-      ...wrapped(categoryDoc(category).duty, width - 2).map((line) => `  ${line}`),
+      ...wrappedLines(categoryDoc(category).duty, width - 2).map((line) => `  ${line}`),
     );
     for (const row of rows) {
       const found = categoriesOf(row).find((entry) => entry.category === category);
       if (!found) continue;
       const isOnlyCategory = categoriesOf(row).length === 1;
       const after = isOnlyCategory ? '' : `, after ${found.operations.join(', ')}`;
-      out.push(...wrapped(`${row.id} (${protocolOf(row)})${after}`, width - 6).map(hanging));
+      out.push(...wrappedLines(`${row.id} (${protocolOf(row)})${after}`, width - 6).map(hanging));
     }
     out.push('');
   }
   out.push(paint('strong', 'Never sent to a producer'));
   for (const row of rows.filter(({ raisedBy }) => raisedBy.length === 0)) {
-    out.push(...wrapped(`${row.id} (${protocolOf(row)})`, width - 6).map(hanging));
+    out.push(...wrappedLines(`${row.id} (${protocolOf(row)})`, width - 6).map(hanging));
   }
   out.push('');
-  out.push(...wrapped('Every other error is handled as application-recoverable (KIP-1050).', width));
+  out.push(...wrappedLines('Every other error is handled as application-recoverable (KIP-1050).', width));
   return `${out.join('\n')}\n`;
 }
 
@@ -178,13 +178,13 @@ function clientLines(row: Row, client: ClientId, width: number, paint: Paint): s
   if (appearances.length === 0) out.push('  never raised by a producer');
   for (const { operations, forms } of appearances) {
     out.push(
-      ...wrapped(`after ${operations.join(', ')}`, width - 2).map((line) => paint('faint', `  ${line}`)),
+      ...wrappedLines(`after ${operations.join(', ')}`, width - 2).map((line) => paint('faint', `  ${line}`)),
     );
-    for (const form of forms) out.push(...wrapped(formText(form, client), width - 6).map(hanging));
+    for (const form of forms) out.push(...wrappedLines(formText(form, client), width - 6).map(hanging));
   }
   const breaking = operationsThatBreak(row, client);
   const advice = `After a failed ${anyOf(breaking)}, recreate the producer with this client.`;
-  if (breaking.length > 0) out.push(...wrapped(advice, width - 2).map((line) => `  ${line}`));
+  if (breaking.length > 0) out.push(...wrappedLines(advice, width - 2).map((line) => `  ${line}`));
   return out;
 }
 
@@ -193,7 +193,7 @@ function rowText(row: Row, width: number, paint: Paint): string {
   const out: string[] = [];
   const item = (label: string, text: string): void => {
     const indent = 14;
-    const [first = '', ...rest] = wrapped(text, Math.max(20, width - indent));
+    const [first = '', ...rest] = wrappedLines(text, Math.max(20, width - indent));
     out.push(
       `${paint('faint', label.padEnd(indent))}${first}`,
       ...rest.map((line) => ' '.repeat(indent) + line),
@@ -242,7 +242,7 @@ function severalText(
     const profile = profiles.find((candidate) => candidate.id === as);
     return profile ? `the ${[...fields].join(' or ')} in ${profile.label}` : `the ${as}`;
   });
-  const out = wrapped(`${asked} (${where.join(', ')}) matches ${ids.length} errors:`, width);
+  const out = wrappedLines(`${asked} (${where.join(', ')}) matches ${ids.length} errors:`, width);
   for (const id of ids) {
     const categories = categoriesOf(rowOf(id)).map(({ category }) => category);
     out.push(`  ${paint('strong', id)} ${categories.join(' or ')}`);

@@ -3,7 +3,7 @@ import type { ArgumentShape } from './profile.js';
 const ANY: ArgumentShape = { is: 'any' };
 
 /** An object with at least these fields. */
-export function objectOf(...fields: readonly string[]): Extract<ArgumentShape, { is: 'object' }> {
+export function objectWith(...fields: readonly string[]): Extract<ArgumentShape, { is: 'object' }> {
   return { is: 'object', fields: Object.fromEntries(fields.map((name) => [name, ANY])) };
 }
 
@@ -15,6 +15,6 @@ export const TOPIC_OFFSETS: ArgumentShape = {
   is: 'list',
   item: {
     is: 'object',
-    fields: { topic: ANY, partitions: { is: 'list', item: objectOf('partition', 'offset') } },
+    fields: { topic: ANY, partitions: { is: 'list', item: objectWith('partition', 'offset') } },
   },
 };

@@ -1,6 +1,6 @@
 import { onceByKey } from '../support/memoize.js';
 import type { Operation } from '../taxonomy/index.js';
-import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
+import { TOPIC_OFFSETS, objectWith } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
 import { ANY_ERROR, chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDuplicates } from './error-shapes.js';
 import { withForks } from './forks.js';
@@ -235,7 +235,7 @@ const TYPES = {
       transaction: promise('begin', 'this'),
       send: { ...promise('send'), membership: 'join' },
       // lib/kafkajs/_producer.js, sendBatch: throws without `topicMessages`
-      sendBatch: { ...promise('send'), membership: 'join', takes: [objectOf('topicMessages')] },
+      sendBatch: { ...promise('send'), membership: 'join', takes: [objectWith('topicMessages')] },
       // lib/kafkajs/_producer.js, sendOffsets: throws without a consumer and with a group id
       sendOffsets: { ...promise('sendOffsets'), takes: [OFFSETS] },
       commit: promise('commit'),

@@ -1,6 +1,6 @@
 import { onceByKey } from '../support/memoize.js';
 import { rowOf, rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
-import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
+import { TOPIC_OFFSETS, objectWith } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
 import {
   chainsOf,
@@ -359,7 +359,7 @@ export const KAFKAJS_TYPES = {
     members: {
       send: { ...promise('send'), membership: 'join' },
       // src/producer/messageProducer.js, sendBatch: without `topicMessages` it sends nothing, and succeeds.
-      sendBatch: { ...promise('send'), membership: 'join', takes: [objectOf('topicMessages')] },
+      sendBatch: { ...promise('send'), membership: 'join', takes: [objectWith('topicMessages')] },
       // src/producer/eosManager/index.js, sendOffsets: asserts
       sendOffsets: { ...promise('sendOffsets'), takes: [OFFSETS] },
       commit: promise('commit'),

@@ -2,7 +2,7 @@ import type { RowId } from '../taxonomy/index.js';
 import type { LibrdkafkaConstant } from './codes/librdkafka.js';
 
 /** What librdkafka does with an error in a response. */
-export type Handling = 'retry' | 'abortable' | 'fatal' | 'none';
+export type ResponseAction = 'retry' | 'abortable' | 'fatal' | 'none';
 
 /** The requests of a transactional producer. */
 export type Request =
@@ -13,7 +13,7 @@ export type Request =
  * Source: librdkafka 2.15.0, src/rdkafka_txnmgr.c (rd_kafka_txn_handle_*), src/rdkafka_request.c
  * (rd_kafka_handle_Produce_error), src/rdkafka_idempotence.c (rd_kafka_idemp_check_error).
  */
-const DEFAULTS: Readonly<Record<Request, Handling>> = {
+const DEFAULTS: Readonly<Record<Request, ResponseAction>> = {
   produce: 'abortable',
   addPartitionsToTxn: 'abortable',
   addOffsetsToTxn: 'abortable',
@@ -24,7 +24,7 @@ const DEFAULTS: Readonly<Record<Request, Handling>> = {
 
 /** Where it differs from the default. Same sources. */
 // prettier-ignore
-const HANDLINGS: Partial<Record<RowId, Partial<Record<Request, Handling>>>> = {
+const HANDLINGS: Partial<Record<RowId, Partial<Record<Request, ResponseAction>>>> = {
   CorruptRecordException: { produce: 'retry' },
   NotEnoughReplicasAfterAppendException: { produce: 'retry' },
   NotEnoughReplicasException: { produce: 'retry' },
@@ -52,7 +52,7 @@ const HANDLINGS: Partial<Record<RowId, Partial<Record<Request, Handling>>>> = {
 };
 
 /** What librdkafka does with a row in the response to a request. */
-export function handlingOf(row: RowId, request: Request): Handling {
+export function handlingOf(row: RowId, request: Request): ResponseAction {
   return HANDLINGS[row]?.[request] ?? DEFAULTS[request];
 }
 

@@ -68,10 +68,10 @@ function appliesTo({ rows, field }: CategoryOverride, { row, layers }: ErrorVari
   return layers[0].fields[name] === value;
 }
 
-export const overrideOf = (client: ClientId, variant: ErrorVariant): CategoryOverride | undefined =>
+export const categoryOverrideOf = (client: ClientId, variant: ErrorVariant): CategoryOverride | undefined =>
   CATEGORY_OVERRIDES.find((override) => override.clients.includes(client) && appliesTo(override, variant));
 
 /** The category of an error that a client raises: that of its row, unless the client has an override. */
 export const categoryOfError = (client: ClientId, variant: ErrorVariant, operation: Operation): Category =>
-  overrideOf(client, variant)?.category ??
+  categoryOverrideOf(client, variant)?.category ??
   categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation);

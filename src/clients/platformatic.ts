@@ -1,6 +1,6 @@
 import { onceByKey } from '../support/memoize.js';
 import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
-import { objectOf } from './argument-shapes.js';
+import { objectWith } from './argument-shapes.js';
 import { PLATFORMATIC_ERRORS } from './codes/platformatic.js';
 import {
   chainsOf,
@@ -290,7 +290,7 @@ const BASE = {
 } as const satisfies ApiType['members'];
 
 /** dist/clients/producer/transaction.js, addOffset */
-const RECORD: ArgumentShape = objectOf('topic', 'partition', 'offset', 'metadata');
+const RECORD: ArgumentShape = objectWith('topic', 'partition', 'offset', 'metadata');
 
 const TYPES = {
   namespace: {

@@ -16,7 +16,7 @@ import {
   isDeclaredAsExport,
   resolved,
   variableOf,
-  type Variable,
+  type ScopeVariable,
 } from '../support/syntax/variables.js';
 import { childrenOf, nodesIn } from '../support/syntax/walk.js';
 import type { Operation } from '../taxonomy/index.js';
@@ -110,7 +110,7 @@ export function importedNameOf(source: Source, variable: TSESTree.Node): TSESTre
 /** The declaration of a top-level variable that a file exports. */
 function exportNamed(source: Source, name: string): TSESTree.Node | undefined {
   const topLevel = (source.scopeManager?.scopes ?? []).filter(({ block }) => block.type === T.Program);
-  const isExported = (variable: Variable): boolean =>
+  const isExported = (variable: ScopeVariable): boolean =>
     isDeclaredAsExport(variable) || variable.references.some(({ identifier }) => isExport(identifier));
   return topLevel.flatMap(({ set }) => set.get(name) ?? []).find(isExported)?.identifiers[0];
 }

@@ -10,7 +10,7 @@ import { unwrapped } from '../support/syntax/unwrapped.js';
 import { variableOf } from '../support/syntax/variables.js';
 import { definitionOf, parsedFiles, type Code } from './calls.js';
 import type { FixContext } from './candidate.js';
-import { fieldOf } from './editing/fields.js';
+import { classFieldOf } from './editing/fields.js';
 
 /** How many members, calls and declarations are followed from a callee to its package. */
 const MAX_DEPTH = 12;
@@ -48,7 +48,7 @@ function isFromLoggingPackage(context: FixContext, code: Code, depth = 0): boole
 
 /** The type or the initialiser of a field, the object of another member, or the callee of a call. */
 function originOf(node: TSESTree.Node): TSESTree.Node | undefined {
-  const field = fieldOf(node);
+  const field = classFieldOf(node);
   if (field?.type === T.PropertyDefinition || field?.type === T.Identifier) {
     const type = field.typeAnnotation?.typeAnnotation;
     if (type?.type === T.TSTypeReference) return type.typeName;

@@ -37,7 +37,7 @@ export const SUPERSEDED: ReadonlyMap<Applicability, readonly Applicability[]> = 
 ]);
 
 /** The reasons of a fix, without those that another of its reasons supersedes. */
-export function conditionsOf(applicability: Applicability): FixReason[] {
+export function mergedReasonsOf(applicability: Applicability): FixReason[] {
   const superseded = [...SUPERSEDED]
     .filter(([reason]) => hasReason(applicability, reason))
     .flatMap(([, others]) => others)

@@ -42,13 +42,13 @@ export class Site {
 /** The entry point under which a site is reached. */
 export const entrySiteOf = (site: Site): Site => (site.caller ? entrySiteOf(site.caller) : site);
 
-export const contains = (outer: Location, inner: Location): boolean =>
+export const encloses = (outer: Location, inner: Location): boolean =>
   outer.file === inner.file && outer.start <= inner.start && inner.end <= outer.end;
 
 /** Whether a site is in the range of `outer`, or in a function called from there. */
 export function isWithin(site: Site, outer: Site): boolean {
   for (let at: Site | undefined = site; at; at = at.caller) {
-    if (at.caller === outer.caller) return contains(outer.at, at.at);
+    if (at.caller === outer.caller) return encloses(outer.at, at.at);
   }
   return false;
 }

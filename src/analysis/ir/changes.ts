@@ -7,7 +7,7 @@ import { appendTo } from '../../support/multimap.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Call, Instruction, IrFunction, IrModule, Operand, Variable } from './instructions.js';
 
-export interface Change {
+export interface VariableChange {
   readonly fn: IrFunction;
   /** Assigning a falsy constant or `[]` counts as `removes`. */
   readonly kind: 'adds' | 'assigns' | 'removes';
@@ -35,7 +35,7 @@ function locationOf(code: Instruction | undefined): Variable | string | undefine
 const ADDING = /^(?:push|unshift|add|set)$/;
 const REMOVING = /^(?:pop|shift|splice|delete|clear)$/;
 
-function kindOfMethod(name: string): Change['kind'] | undefined {
+function kindOfMethod(name: string): VariableChange['kind'] | undefined {
   if (ADDING.test(name)) return 'adds';
   return REMOVING.test(name) ? 'removes' : undefined;
 }
@@ -49,8 +49,8 @@ function isEmpty(operand: Operand, sources: Sources): boolean {
 
 /** The changes to each captured variable and each field name. The key is undefined for an unknown target. */
 export const changesIn = oncePer(
-  ({ functions }: IrModule): ReadonlyMap<Variable | string | undefined, readonly Change[]> => {
-    const changes = new Map<Variable | string | undefined, Change[]>();
+  ({ functions }: IrModule): ReadonlyMap<Variable | string | undefined, readonly VariableChange[]> => {
+    const changes = new Map<Variable | string | undefined, VariableChange[]>();
     for (const fn of functions) {
       forEachInstruction(fn, (code, sources) => {
         if (code.op === 'call' && code.isMethod) {

@@ -8,7 +8,7 @@ import { annotationOf, lowerFunction } from './functions.js';
 import { isConstant, type Operand, type Property } from './instructions.js';
 import { declarationOf, hoistedNames, lexicalNames, pathOf } from './names.js';
 import {
-  fieldsOf,
+  fieldTypesOf,
   neverReturnsWith,
   typeArgumentsOf,
   typeExpressionOf,
@@ -69,7 +69,7 @@ function interfaceType(node: TSESTree.TSInterfaceDeclaration): TypeExpression {
     }),
   );
   // `union` stands for an intersection too.
-  return { is: 'union', parts: [...bases, { is: 'object', fields: fieldsOf(node.body.body) }] };
+  return { is: 'union', parts: [...bases, { is: 'object', fields: fieldTypesOf(node.body.body) }] };
 }
 
 /** Records what a statement contributes before any statement of its block runs. */

@@ -62,7 +62,7 @@ function literalTypeOf(node: TSESTree.TSTypeLiteral): TypeExpression {
   const [only] = node.members;
   return only?.type === T.TSIndexSignature && node.members.length === 1
     ? collectionOf(typeExpressionOf(only.typeAnnotation?.typeAnnotation))
-    : { is: 'object', fields: fieldsOf(node.members) };
+    : { is: 'object', fields: fieldTypesOf(node.members) };
 }
 
 function importTypeOf(node: TSESTree.TSImportType): TypeExpression {
@@ -120,7 +120,7 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
 }
 
 /** The fields of an interface or a type literal. */
-export function fieldsOf(members: readonly TSESTree.TypeElement[]): ReadonlyMap<string, TypeExpression> {
+export function fieldTypesOf(members: readonly TSESTree.TypeElement[]): ReadonlyMap<string, TypeExpression> {
   const fields = new Map<string, TypeExpression>();
   for (const member of members) {
     if (member.type !== T.TSPropertySignature && member.type !== T.TSMethodSignature) continue;

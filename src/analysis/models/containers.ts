@@ -10,7 +10,7 @@ import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/errors/error-flow.js';
 import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
 import { callUnknown } from '../engine/calls/unknown-calls.js';
-import { decoratedClasses, register, resolve, scopeCache, type Service } from './services.js';
+import { decoratedClasses, registerService, resolve, scopeCache, type Service } from './services.js';
 import { runState } from '../engine/run-state.js';
 
 /** Returns the value of the call. If it returns undefined, the value is `result`, an unknown one. */
@@ -87,7 +87,7 @@ const binding =
     // An alias keeps no instance of its own.
     if (kind === 'alias') service.lifetime = 'transient';
     draftsOf(interpreter).set(result, service);
-    register(interpreter, state, draft.target, service);
+    registerService(interpreter, state, draft.target, service);
     return result;
   };
 
@@ -116,7 +116,7 @@ const providing =
       const target = call.state.get(given)?.fields.get(key);
       if (target) Object.assign(service, { kind, target });
     }
-    register(interpreter, call.state, token, service);
+    registerService(interpreter, call.state, token, service);
     return call.receiver;
   };
 
@@ -129,7 +129,7 @@ const registerResolvers: Method = (interpreter, { state, receiver, args: [first 
   );
   for (const [token, registered] of second ? [[first, second] as const] : named) {
     const draft = draftsOf(interpreter).get(registered) ?? DEFAULTS;
-    register(interpreter, state, token, {
+    registerService(interpreter, state, token, {
       ...draft,
       injection: draft.injection ?? draftsOf(interpreter).get(receiver)?.injection,
     });

@@ -2,7 +2,7 @@
 import { heapObject, type HeapObject } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isFunction, libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
+import { isCallable, libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections/collections.js';
 import { assume } from '../engine/conditions.js';
 import { caughtErrors } from '../engine/errors/error-flow.js';
@@ -276,7 +276,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
       const list = state.get(patterns);
       const guard =
         list?.items.length === 2 && list.items[1] ? interpreter.force(state, list.items[1]) : undefined;
-      if (!list || !isFunction(guard)) return interpreter.values.undefined;
+      if (!list || !isCallable(guard)) return interpreter.values.undefined;
       state.set(patterns, { ...list, items: list.items.slice(0, 1) });
       return guard;
     }),

@@ -1,7 +1,7 @@
 /* Promises. */
 import { DoubtReason } from '../domain/doubts.js';
 import { heapObject, withField } from '../domain/heap.js';
-import { contains, entrySiteOf } from '../domain/sites.js';
+import { encloses, entrySiteOf } from '../domain/sites.js';
 import { returning, throwing } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { isMadeByHandler } from '../engine/calls/observers.js';
@@ -135,7 +135,7 @@ export const PROMISE_MODELS: Readonly<Record<string, string>> = {
 function onlyRejects({ project }: Interpreter, executor: Value | undefined): boolean {
   if (executor?.kind !== 'closure' || executor.fn.parameterNames.length !== 2) return false;
   const { at, parameterNames } = executor.fn;
-  const code = project.moduleOf(at.file)?.functions.filter((fn) => contains(at, fn.at));
+  const code = project.moduleOf(at.file)?.functions.filter((fn) => encloses(at, fn.at));
   return (
     code !== undefined &&
     !instructionsOf(code, 'read').some(({ variable }) => variable.name === parameterNames[0])

@@ -8,7 +8,7 @@ import { withField } from '../domain/heap.js';
 import { reachable } from '../domain/reachability.js';
 import type { Phase } from '../domain/sessions.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isFunction, type Value } from '../domain/values.js';
+import { isCallable, type Value } from '../domain/values.js';
 import { elementsOf } from '../engine/collections/collections.js';
 import { errorsIn, errorsWhere, mark } from '../engine/errors/error-flow.js';
 import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
@@ -28,7 +28,7 @@ export function noteTimer(
   callback: Value,
   args: readonly Value[],
 ): void {
-  if (!isFunction(callback)) return;
+  if (!isCallable(callback)) return;
   for (const address of reachable(interpreter.values, state, [callback], 'all')) {
     const object = state.heap.get(address);
     if (object?.kind === 'deferred' && object.items.length === 0 && !object.fields.has(TIMER)) {

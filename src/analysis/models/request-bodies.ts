@@ -1,6 +1,6 @@
 /* Recognises the promise of a request's body. Waiting for it holds no other request back. */
 import { reachable } from '../domain/reachability.js';
-import { fieldNameOf, isFunction, ownersOf, constantTextOf, type Value } from '../domain/values.js';
+import { fieldNameOf, isCallable, ownersOf, constantTextOf, type Value } from '../domain/values.js';
 import { isArgument } from '../engine/entry-points/invoke.js';
 import type { Invocation, Interpreter } from '../engine/interpreter.js';
 
@@ -14,7 +14,7 @@ export function noteBodyListener(
   interpreter: Interpreter,
   { state, receiver, args: [event, listener] }: Invocation,
 ): void {
-  if (constantTextOf(event) !== 'end' || !isFunction(listener) || !isArgument(receiver)) return;
+  if (constantTextOf(event) !== 'end' || !isCallable(listener) || !isArgument(receiver)) return;
   for (const value of reachable(interpreter.values, state, [listener], 'local')) {
     if (state.get(value)?.kind === 'deferred') streamed.add(value);
   }

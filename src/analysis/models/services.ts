@@ -62,7 +62,12 @@ function registryKeyOf(token: Value): string {
   return nameOf((isSymbol ? token.args.at(-1) : undefined) ?? token);
 }
 
-export function register(interpreter: Interpreter, state: State, token: Value, service: Service): void {
+export function registerService(
+  interpreter: Interpreter,
+  state: State,
+  token: Value,
+  service: Service,
+): void {
   const key = registryKeyOf(interpreter.force(state, token));
   const known = servicesOf(interpreter).get(key);
   if (service.target && !state.hasTransactionOrError) publish(interpreter, state, [service.target]);

@@ -118,7 +118,7 @@ export function readSource(file: string, maxBytes = MAX_FILE_BYTES): string | un
 }
 
 /** The names in a folder, sorted. */
-export const namesIn = observed(
+export const namesInFolder = observed(
   (folder): readonly string[] => {
     try {
       return readdirSync(folder).sort();

@@ -88,19 +88,19 @@ export interface Holder {
 }
 
 /** The next holders of a value. Undefined if it may get to code that cannot be followed. */
-export type Flow = readonly Holder[] | undefined;
+export type NextHolders = readonly Holder[] | undefined;
 
 const holding = (nodes: readonly Node[], keys: readonly string[]): Holder[] =>
   nodes.map((node) => ({ node, keys }));
 
-const all = (flows: readonly Flow[]): Flow =>
+const all = (flows: readonly NextHolders[]): NextHolders =>
   flows.every((flow) => flow !== undefined) ? flows.flat() : undefined;
 
 /**
  * The next holders after an instruction reads a member of a holder or calls it. For a value under
  * `['events']`, `bus.events` is one, and `bus.name` is none. `use` if the instruction does something else.
  */
-function partsTakenBy(user: Node, { node, keys }: Holder): Flow | 'use' {
+function partsTakenBy(user: Node, { node, keys }: Holder): NextHolders | 'use' {
   const { code, sources } = user;
   const [first, ...rest] = keys;
   // Without keys, the holder is the value itself.
@@ -204,7 +204,7 @@ export class References {
   }
 
   /** The first holders of a definition. For an object, they include `this` in its methods. */
-  holdersOf(node: Node | undefined, keys: readonly string[]): Flow {
+  holdersOf(node: Node | undefined, keys: readonly string[]): NextHolders {
     if (node?.code.op !== 'object') return node && [{ node, keys }];
     const { code, module, sources } = node;
     const methods = module.functions.filter((fn) => ownerOf(module, fn) === node);
@@ -220,9 +220,9 @@ export class References {
   }
 
   /** The holders of an exported value in the files that import it. */
-  #importsOf(module: IrModule, keys: readonly string[]): Flow {
+  #importsOf(module: IrModule, keys: readonly string[]): NextHolders {
     if (this.ignoresUnusedExports && !this.project.mayImport(module.file, keys[0] ?? '')) return [];
-    const inImporter = (importer: IrModule | undefined): Flow => {
+    const inImporter = (importer: IrModule | undefined): NextHolders => {
       if (!importer) return undefined;
       const isOurs = (specifier: string): boolean => this.#fileOf(specifier, importer) === module.file;
       const passedOn = [...importer.exports.values()].flatMap(
@@ -248,7 +248,7 @@ export class References {
   }
 
   /** The holders of a value that an instruction assigns to a variable or a property. */
-  readersOf({ code, module, sources }: Node, keys: readonly string[]): Flow {
+  readersOf({ code, module, sources }: Node, keys: readonly string[]): NextHolders {
     if (code.op === 'write') {
       const names = [...module.exports].filter(
         ([, local]) => typeof local === 'string' && module.variables.get(local) === code.variable,
@@ -268,7 +268,7 @@ export class References {
   }
 
   /** Where an instruction copies a holder to; `use` if it does something else with it. */
-  #copiesBy(user: Node, { node, keys }: Holder): Flow | 'use' {
+  #copiesBy(user: Node, { node, keys }: Holder): NextHolders | 'use' {
     const { code, module, fn } = user;
     const is = (operand: Operand | undefined): boolean => user.sources.get(operand) === node;
     // The test in `count ?? 0` does nothing with the value.
@@ -282,7 +282,8 @@ export class References {
     }
     if (code.op === 'object') {
       const names = code.properties.filter(({ value }) => is(value)).map(({ key }) => constantKeyOf(key));
-      const under = (name?: string): Flow => (name ? this.holdersOf(user, [name, ...keys]) : undefined);
+      const under = (name?: string): NextHolders =>
+        name ? this.holdersOf(user, [name, ...keys]) : undefined;
       return all(names.filter((name) => name !== 'constructor').map(under));
     }
     return partsTakenBy(user, { node, keys });
@@ -292,7 +293,7 @@ export class References {
    * Whether a value escapes. `follow` gets each use that does not just copy it, and returns undefined if that
    * use counts as an escape, or else the further values to follow.
    */
-  escapes(start: Flow, follow: (user: Node, holder: Holder) => Flow): boolean {
+  escapes(start: NextHolders, follow: (user: Node, holder: Holder) => NextHolders): boolean {
     const queue = [...(start ?? [])];
     for (const holder of queue) {
       for (const user of holder.node.users) {

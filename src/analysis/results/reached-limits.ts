@@ -8,7 +8,7 @@ import {
 } from '../coverage-limits.js';
 import { userSite } from '../checks/queries/report-sites.js';
 import { isOfTransaction } from '../domain/errors.js';
-import { contains, entrySiteOf, type Site } from '../domain/sites.js';
+import { encloses, entrySiteOf, type Site } from '../domain/sites.js';
 import type { Gap } from '../engine/limits/coverage.js';
 import { gapsAt } from '../engine/limits/gaps.js';
 import type { Location } from '../ir/instructions.js';
@@ -35,7 +35,7 @@ export function prunedFunctionsOf({ droppedPaths, intended, project }: Run): Loc
     (at) =>
       project
         .moduleOf(at.file)
-        ?.functions.findLast((fn) => (fn.name !== undefined || fn.depth <= 1) && contains(fn.at, at))?.at ??
+        ?.functions.findLast((fn) => (fn.name !== undefined || fn.depth <= 1) && encloses(fn.at, at))?.at ??
       at,
   );
   return [...new Set(functions)].sort((a, b) => a.file.localeCompare(b.file, 'en') || a.start - b.start);

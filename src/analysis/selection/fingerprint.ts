@@ -10,7 +10,7 @@ import { fieldsOf } from '../project/resolution/config-file.js';
 import { manifestIn, packageFolderOf } from '../project/resolution/manifest.js';
 import { installedFolderOf } from '../project/resolution/packages.js';
 import { declaredRange, projectRootOf } from '../project/resolution/project-root.js';
-import { filesUsedBy, inputsOf } from './inputs.js';
+import { filesUsedBy, inputFilesOf } from './inputs.js';
 import { appendTo } from '../../support/multimap.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
@@ -66,7 +66,7 @@ export function fingerprint(folder = '.'): string {
   // Loaded here, because a top-level import of `node:crypto` would slow down every start of the plugin.
   const hash = process.getBuiltinModule('node:crypto').createHash('sha256');
   for (const [root, files] of byRoot) {
-    const inputs = [...inputsOf(files, root)].sort();
+    const inputs = [...inputFilesOf(files, root)].sort();
     for (const folder of new Set([...files, ...inputs].map((file) => packageFolderOf(dirname(file), root)))) {
       hash.update(nameOf(folder) + clientVersionsIn(folder));
     }

@@ -18,7 +18,7 @@ import { oncePer } from '../../support/memoize.js';
 import { operandsOf } from '../ir/liveness.js';
 import { allInstructionsOf } from '../ir/uses.js';
 
-export type Code = Instruction | Terminator;
+export type FlowCode = Instruction | Terminator;
 
 /**
  * Something that facts are attached to: a variable, a function, a property name, all parameters of a
@@ -35,13 +35,13 @@ const parameterPlacesOf = oncePer(({ parameters }: IrFunction): Place[] =>
 export const keyName = (key: Operand | undefined): string | undefined =>
   typeof key === 'object' && typeof key.constant === 'string' ? key.constant : undefined;
 
-export const methodOf = ({ isMethod, callee }: Call): string | undefined =>
+export const methodNameOf = ({ isMethod, callee }: Call): string | undefined =>
   isMethod ? keyName(callee) : undefined;
 
 /** The methods with which a collection keeps an argument. */
 export const STORING_METHODS: ReadonlySet<string | undefined> = new Set(['set', 'add', 'push', 'unshift']);
 
-function placeReadBy(code: Code | undefined): Exclude<Place, unknown[]> | undefined {
+function placeReadBy(code: FlowCode | undefined): Exclude<Place, unknown[]> | undefined {
   if (code?.op === 'read') return code.variable;
   if (code?.op === 'closure') return code.fn;
   return code?.op === 'load' ? keyName(code.key) : undefined;
@@ -56,7 +56,7 @@ export class Flow {
   /** The facts of each register of the current function. */
   #values: number[] = [];
   /** For each of those registers, the instruction that produced its value. */
-  #makers: (Code | undefined)[] = [];
+  #makers: (FlowCode | undefined)[] = [];
   #current: IrFunction | undefined;
   /**
    * The functions that have read each place, and the worklist of functions to visit again because such a
@@ -92,7 +92,7 @@ export class Flow {
     return typeof operand === 'number' ? (this.#values[operand] ?? 0) : 0;
   }
 
-  ofOperands(code: Code): number {
+  ofOperands(code: FlowCode): number {
     return operandsOf(code).reduce<number>((facts, operand) => facts | this.of(operand), 0);
   }
 
@@ -101,7 +101,7 @@ export class Flow {
   }
 
   /** The instruction that has produced an operand's value. */
-  makerOf(operand: Operand): Code | undefined {
+  makerOf(operand: Operand): FlowCode | undefined {
     return typeof operand === 'number' ? this.#makers[operand] : undefined;
   }
 
@@ -128,7 +128,7 @@ export class Flow {
     }
   }
 
-  #copiedBy(code: Code): number {
+  #copiedBy(code: FlowCode): number {
     switch (code.op) {
       case 'move':
         // Both branches of `a ? b : c` move their value to the same register, so keep the facts of the first.
@@ -148,7 +148,7 @@ export class Flow {
    * Runs to a fixpoint. `transfer` returns the facts of an instruction's result, in addition to the copied
    * ones. Instructions are visited in source order, because statements reuse registers.
    */
-  solve(transfer: (code: Code, fn: IrFunction) => number): void {
+  solve(transfer: (code: FlowCode, fn: IrFunction) => number): void {
     // Visit inner functions first, because the enclosing functions read their facts.
     for (const fn of this.module.functions.toReversed()) this.#worklist.add(fn);
     for (const fn of this.#worklist) {

@@ -57,7 +57,7 @@ function directInputsOf(file: string, root: string): string[] {
 /**
  * All files that can affect the findings of `files`. This is an over-approximation, since nothing is parsed.
  */
-export const inputsOf = (files: readonly string[], root: string): Set<string> =>
+export const inputFilesOf = (files: readonly string[], root: string): Set<string> =>
   reachableFrom(
     files.flatMap((file) => directInputsOf(file, root)),
     (file) => filesUsedBy(file, root),

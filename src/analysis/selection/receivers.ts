@@ -7,10 +7,10 @@ import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
 import { exportersOfImport } from '../project/source-files.js';
 import { exposesTransaction } from './injection/exposure.js';
-import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
+import { Flow, keyName, methodNameOf, STORING_METHODS } from './flow.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
 import type { ProjectScope, Subject } from './scope.js';
-import { importOf, partsOf } from './types/transaction-types.js';
+import { importOf, typePartsOf } from './types/transaction-types.js';
 
 const OPERATIONS: ReadonlySet<string | undefined> = new Set([...SEND_METHODS, ...TRANSACTION_METHODS]);
 
@@ -23,7 +23,7 @@ function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): 
   const flow = new Flow(module);
   const ofType = (type: TypeExpression): number =>
     Number(
-      partsOf(type, module)
+      typePartsOf(type, module)
         .flatMap((part) => importOf(part, module) ?? [])
         .some(isSource),
     );
@@ -52,7 +52,7 @@ function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): 
         flow.add('this', flow.of(code.prototype));
         return flow.ofOperands(code);
       case 'call': {
-        const method = methodOf(code);
+        const method = methodNameOf(code);
         const args = flow.ofArguments(code);
         const callee = flow.of(code.callee) | flow.of(code.receiver) | flow.at(method);
         operates ||= OPERATIONS.has(method) && callee !== 0;

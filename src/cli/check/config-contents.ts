@@ -99,7 +99,7 @@ const hasOnlyFingerprint = (settings: TSESTree.Node): boolean =>
   settings.type === T.ObjectExpression &&
   settings.properties.every((field) => propertyNameOf(field) === 'fingerprint');
 
-export function contentsOf(nodes: readonly ConfigNode[]): ConfigContents {
+export function configContentsOf(nodes: readonly ConfigNode[]): ConfigContents {
   const variables = nodes.flatMap(({ node }) => pluginVariablesOf(node));
   const isPlugin = (node: TSESTree.Node): boolean =>
     node.type === T.Identifier ? variables.includes(node.name) : specifierOf(node) === manifest.name;

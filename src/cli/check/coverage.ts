@@ -6,7 +6,7 @@ import { profileOf, type ClientId } from '../../clients/index.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { FileCoverage } from './result.js';
 
-export const UNKNOWN_CLIENT = 'unknown';
+export const UNKNOWN_CLIENT_ID = 'unknown';
 
 /** The name of a share on the Java client's API. Its coverage has this as `api`, beside an unknown client. */
 const JAVA_API = 'kip-1050';
@@ -15,7 +15,7 @@ const INSIDE_TRANSACTION: readonly Operation[] = ['send', 'sendOffsets', 'commit
 
 function nameOf(client: ClientId, path: string): string {
   if (profileOf(client).isJavaPort) return JAVA_API;
-  return isUnidentified(client) ? UNKNOWN_CLIENT : clientNameIn(path, client);
+  return isUnidentified(client) ? UNKNOWN_CLIENT_ID : clientNameIn(path, client);
 }
 
 export interface AnalysedFile extends Pick<Analysis, 'sources' | 'footprint'> {
@@ -70,7 +70,7 @@ export function coverageOf(
   const shares = files.flatMap((file) => sharesOf(file, unseenWorkLines));
   // A known client outweighs holding the begin.
   const rankOf = ({ client, calls }: Share, begin: string): number =>
-    2 * Number(client !== UNKNOWN_CLIENT && client !== JAVA_API) + Number(calls.includes(begin));
+    2 * Number(client !== UNKNOWN_CLIENT_ID && client !== JAVA_API) + Number(calls.includes(begin));
   const owners = new Map<string, Share>();
   for (const share of shares) {
     for (const begin of share.begins) {
@@ -88,7 +88,7 @@ export function coverageOf(
     );
   return shares.map((share) => ({
     file: share.file.name,
-    ...(share.client === JAVA_API ? { client: UNKNOWN_CLIENT, api: JAVA_API } : { client: share.client }),
+    ...(share.client === JAVA_API ? { client: UNKNOWN_CLIENT_ID, api: JAVA_API } : { client: share.client }),
     transactions:
       share.begins.length > 0
         ? new Set(share.begins.filter((begin) => owners.get(begin) === share)).size

@@ -6,13 +6,13 @@ import { dirname, join, resolve } from 'node:path';
 import manifest from '../../../package.json' with { type: 'json' };
 import { onceByKey } from '../../support/memoize.js';
 import { NAMESPACE } from '../../presets.js';
-import { foldersUpTo, namesIn } from '../../analysis/project/file-system.js';
+import { foldersUpTo, namesInFolder } from '../../analysis/project/file-system.js';
 import { manifestIn } from '../../analysis/project/resolution/manifest.js';
 import { installedFolderOf } from '../../analysis/project/resolution/packages.js';
 import { relativePath } from '../../support/relative-path.js';
 import { repositoryOf } from '../paths.js';
 import { loadLibrary } from '../../analysis/project/load-library.js';
-import { contentsOf, type ConfigContents } from './config-contents.js';
+import { configContentsOf, type ConfigContents } from './config-contents.js';
 import { appliesTo } from './config-scopes.js';
 import { configNodesIn, type ConfigNode } from './config-syntax.js';
 import { severitiesOfPreset, type Severities } from './severities.js';
@@ -89,7 +89,9 @@ function readsSuppressions(cwd: string): boolean {
 export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   const files = [FLAT_CONFIG, LEGACY_CONFIG].flatMap((pattern) =>
     [...foldersUpTo(cwd, repositoryOf(cwd) ?? cwd)].flatMap((folder) =>
-      namesIn(folder).flatMap((name) => (pattern.test(name) ? { path: join(folder, name), pattern } : [])),
+      namesInFolder(folder).flatMap((name) =>
+        pattern.test(name) ? { path: join(folder, name), pattern } : [],
+      ),
     ),
   );
   const [file] = files;
@@ -97,7 +99,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
 
   const isFlat = file.pattern === FLAT_CONFIG;
   const nodes = configNodesIn(file.path);
-  const contents = contentsOf(nodes ?? []);
+  const contents = configContentsOf(nodes ?? []);
   const isComplete = nodes !== undefined && isSelfContained(contents);
   const severitiesAnywhere = isComplete ? severitiesIn(contents, () => true) : undefined;
   const severitiesOf = (name: string): Severities | undefined => {

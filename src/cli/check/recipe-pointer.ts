@@ -10,7 +10,7 @@ import { profileOf, type ClientId } from '../../clients/index.js';
 import { clientsAt } from '../client-choice.js';
 import { RECIPE_CLIENTS, type RecipeClient, type RecipeName } from '../recipes.js';
 import type { SourceFile } from '../source-file.js';
-import { DESCRIPTORS } from '../kind-descriptors.js';
+import { CLI_DESCRIPTORS } from '../kind-descriptors.js';
 import { servesConsumer } from '../../rules/messages/recovery-advice.js';
 import type { Remedy } from '../../rules/messages/remedies.js';
 import type { RecipePointer, Report } from './result.js';
@@ -56,7 +56,7 @@ function recipeFor(finding: Finding, remedies: readonly Remedy[]): RecipeName | 
 
   if (isInPollLoop(finding)) return 'consumer';
 
-  const usual = valueFor(DESCRIPTORS[finding.kind].recipe, finding); // the recipe for this kind of mistake
+  const usual = valueFor(CLI_DESCRIPTORS[finding.kind].recipe, finding); // the recipe for this kind of mistake
   // In a consumer, the consumer recipe takes the place of any other.
   if (servesConsumer(finding)) return usual || remedies.includes('exit') ? 'consumer' : undefined;
 

@@ -3,7 +3,7 @@ import type { Cause } from '../../analysis/results/notes/unchecked-causes.js';
 import type { ClientId } from '../../clients/index.js';
 
 /** Replaces the text between two offsets. They count UTF-16 code units, after a byte order mark. */
-export interface Edit {
+export interface TextEdit {
   readonly range: readonly [number, number];
   readonly text: string;
 }
@@ -62,9 +62,9 @@ export interface Report extends Partial<RecipePointer> {
   readonly source: string;
   /** The path of the error, from the operation that fails to the wrong action. Empty for other reports. */
   readonly trace: readonly ReportStep[];
-  readonly fix?: Edit & { readonly description: string };
+  readonly fix?: TextEdit & { readonly description: string };
   /** The tier `complete` is an unsafe fix, which `--unsafe-fixes` applies. `partial` is an editor fix. */
-  readonly suggestions: readonly (Edit & {
+  readonly suggestions: readonly (TextEdit & {
     readonly description: string;
     readonly tier: 'complete' | 'partial';
   })[];
@@ -93,7 +93,7 @@ export interface FileCoverage {
 /** The kind of the notes that `--error-on-unchecked` fails on. */
 export const UNCHECKED = 'unchecked';
 
-export const KEPT_PRODUCER = 'kept-producer';
+export const KEPT_PRODUCER_NOTE = 'kept-producer';
 
 /** With its own presets, `check` has notes in the place of these rules. */
 export const ADVISORY_RULES = ['no-unrecovered-producer', 'no-unchecked-transaction'] as const;

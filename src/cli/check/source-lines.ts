@@ -2,7 +2,7 @@
 import { appendTo } from '../../support/multimap.js';
 import { withVisibleControls } from '../terminal/control-characters.js';
 import type { Paint } from '../terminal/paint.js';
-import { wrapped } from '../terminal/wrap.js';
+import { wrappedLines } from '../terminal/wrap.js';
 import type { Report, ReportStep } from './result.js';
 
 export const STYLES = { error: 'wrong', warning: 'open' } as const;
@@ -54,7 +54,7 @@ function labelLines(
   );
   return beside.every(({ length }) => length <= width)
     ? beside
-    : [marks, ...texts.flatMap((text) => wrapped(text, width))];
+    : [marks, ...texts.flatMap((text) => wrappedLines(text, width))];
 }
 
 /** The steps with equal keys, in the order of each key's first step. */

@@ -7,13 +7,19 @@ import type { Finding } from '../../analysis/result.js';
 import { relativePath } from '../../support/relative-path.js';
 import type { MapLimit, MapReport, UnresolvedCall } from '../map/handling-map.js';
 import { mapLimitOf } from '../map/map-limit.js';
-import { reportOf } from '../map/reports.js';
+import { mapReportOf } from '../map/reports.js';
 import { unresolvedCalls } from '../map/unresolved-calls.js';
 import { realPathOf } from '../../analysis/project/file-system.js';
 import { hasClientDependency } from '../../analysis/project/resolution/packages.js';
 import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
 import { enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
-import { crashOf, parseSourceFile, type Failure, type ParsedFile, type SourceFile } from '../source-file.js';
+import {
+  crashOf,
+  parseSourceFile,
+  type ReadFailure,
+  type ParsedFile,
+  type SourceFile,
+} from '../source-file.js';
 import { suppressedReports } from '../suppressed-reports.js';
 import { UsageError } from '../usage-error.js';
 
@@ -71,7 +77,7 @@ function explain(
   const analysis = analysisOf(sourceCode, context);
   const explanation = explanationOf(sourceCode, context);
   const findings = (analysis?.findings ?? []).toSorted((a, b) => a.node.range[0] - b.node.range[0]);
-  const reports = new Map(findings.map((finding, index) => [finding, reportOf(finding, index)]));
+  const reports = new Map(findings.map((finding, index) => [finding, mapReportOf(finding, index)]));
   const suppressed = suppressedReports([...reports.values()], sourceCode, file);
   const reportsWhere = (isWanted: (finding: Finding) => boolean): ExplainedReport[] =>
     [...reports]
@@ -118,7 +124,7 @@ export function explainedFile(
   file: SourceFile,
   line: number | undefined,
   withIr: boolean,
-): ExplainedFile | Failure {
+): ExplainedFile | ReadFailure {
   const parsed = parseSourceFile(file);
   if ('failure' in parsed) return parsed;
   const { lines } = parsed.sourceCode;

@@ -12,7 +12,7 @@ import type { MapStep } from './handling-map.js';
 type Kind = MapStep['kind'];
 
 /** What has failed: an operation with an error of a category, or the application's own code. */
-export interface Failure {
+export interface MapFailure {
   readonly operation: Operation | 'own';
   readonly category?: Category;
 }
@@ -21,7 +21,7 @@ export interface Failure {
 const PROPAGATING: readonly Kind[] = ['surfaces', 'replaced', 'returns', 'passes-on', 'stores', 'exits'];
 
 /** Steps that handle a retriable error of each operation. */
-const RETRIES: Readonly<Partial<Record<Failure['operation'], readonly Kind[]>>> = {
+const RETRIES: Readonly<Partial<Record<MapFailure['operation'], readonly Kind[]>>> = {
   init: ['initialises'],
   begin: ['replays', 'rewinds'],
   sendOffsets: ['sends-again'],
@@ -31,7 +31,7 @@ const RETRIES: Readonly<Partial<Record<Failure['operation'], readonly Kind[]>>> 
 
 export function isHandled(
   steps: readonly { readonly kind: Kind }[],
-  { operation, category }: Failure,
+  { operation, category }: MapFailure,
 ): boolean {
   const has = (...kinds: readonly Kind[]): boolean => steps.some(({ kind }) => kinds.includes(kind));
   // A path that repeats the failed call goes on as the repeated call does.

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { analyse, skipReasonOf, usesTypes, type FileContext } from '../../analysis/index.js';
-import type { Position } from '../../analysis/timeline-result.js';
+import type { TextPosition } from '../../analysis/timeline-result.js';
 import { realPathOf } from '../../analysis/project/file-system.js';
 import { hasClientDependency } from '../../analysis/project/resolution/packages.js';
 import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
@@ -10,8 +10,8 @@ import type { HandlingMap, Place } from './handling-map.js';
 import { hasLostPath } from './layout.js';
 import { mapLimitOf } from './map-limit.js';
 import { lineOf } from './places.js';
-import { reportOf } from './reports.js';
-import { findingsIn, tableOf } from './table.js';
+import { mapReportOf } from './reports.js';
+import { findingsIn, mapTableOf } from './table.js';
 import { unresolvedCalls } from './unresolved-calls.js';
 
 /** The map of a file: for each transaction, what the program does after each operation's errors. */
@@ -19,7 +19,7 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
   const path = resolve(context.cwd, context.filename);
   const [realFile, realCwd] = [realPathOf(path), realPathOf(resolve(context.cwd))];
   const nameOf = (file: string): string => relativePath(file, realCwd);
-  const placeAt = ({ file, line, column }: Position): Place =>
+  const placeAt = ({ file, line, column }: TextPosition): Place =>
     file === undefined ? { line, column } : { file: nameOf(file), line, column };
 
   const skipped = skipReasonOf(sourceCode, context);
@@ -35,7 +35,7 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
   const limits = [...new Map(reached.map((limit) => [JSON.stringify(limit), limit])).values()];
 
   const tables = transactions.map((transaction) =>
-    tableOf(transaction, { isComplete: limits.length === 0, placeAt }),
+    mapTableOf(transaction, { isComplete: limits.length === 0, placeAt }),
   );
   const inTables = new Set(transactions.flatMap(findingsIn));
   const others = analysis?.findings.filter((finding) => !inTables.has(finding)) ?? [];
@@ -45,7 +45,7 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
   return {
     file: relativePath(path, context.cwd),
     tables: tables.sort((a, b) => lineOf(a) - lineOf(b)),
-    others: others.sort((a, b) => a.node.range[0] - b.node.range[0]).map(reportOf),
+    others: others.sort((a, b) => a.node.range[0] - b.node.range[0]).map(mapReportOf),
     limits,
     unresolved,
     complete: limits.length + unresolved.length === 0 && !cells.some(hasLostPath),

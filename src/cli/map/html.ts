@@ -15,13 +15,13 @@ import type {
 import { STYLE } from './html-style.js';
 import {
   columnsOf,
-  entriesOf,
+  linesOfCell,
   gapsOf,
   hasContent,
   otherFilesText,
   reportNote,
   titleOf,
-  type Entry,
+  type CellLine,
 } from './layout.js';
 import { fullPlace, lineOf, shortPlace } from './places.js';
 import { reportsOf } from './reports.js';
@@ -213,7 +213,7 @@ function cellHtml(cell: Cell, heading: string, scope: Section, table: Transactio
   const body =
     cell.verdict === 'impossible'
       ? `<span aria-hidden="true">${MARKS.impossible}</span>${hidden(SPOKEN.impossible)}`
-      : entriesOf(cell)
+      : linesOfCell(cell)
           .map((entry) => entryHtml(entry, scope, table))
           .join('');
   const items = cell.rows.map(
@@ -227,7 +227,7 @@ function cellHtml(cell: Cell, heading: string, scope: Section, table: Transactio
 }
 
 function entryHtml(
-  { verdict, ways, label, reports }: Entry,
+  { verdict, ways, label, reports }: CellLine,
   scope: Section,
   table: TransactionTable,
 ): string {

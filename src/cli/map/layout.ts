@@ -21,7 +21,7 @@ import { HEADINGS, LOST_PATH, MARKS } from './words.js';
 import { counted } from '../terminal/counted.js';
 
 /** One line of a cell: how a group of errors is handled, and whether that is right. */
-export interface Entry extends Assessment {
+export interface CellLine extends Assessment {
   /** The errors that it is about, unless it is about the whole cell. */
   readonly label?: string | undefined;
 }
@@ -54,7 +54,7 @@ function alternatives(paths: readonly Path[]): readonly string[] {
 }
 
 /** An entry in one line: `✗ sends again :23 [1]`. */
-export function entryText({ verdict, ways, label, reports }: Entry): string {
+export function cellLineText({ verdict, ways, label, reports }: CellLine): string {
   const texts = alternatives(ways);
   const more = texts.length > MAX_PATHS ? [counted(texts.length - MAX_PATHS, 'other path')] : [];
   const paths = [...texts.slice(0, MAX_PATHS), ...more].join(', or ');
@@ -71,13 +71,13 @@ function namesOf(rows: readonly string[]): string {
 }
 
 /** One entry for each group of errors that are handled alike, the largest last. */
-export function entriesOf(cell: Cell): readonly Entry[] {
+export function linesOfCell(cell: Cell): readonly CellLine[] {
   const { verdict, handling, reports } = cell;
   if (handling.length === 0) return [{ verdict, ways: [], reports }];
   const most = Math.max(...handling.map(({ rows }) => rows.length));
   // The largest group is labelled "the others" if it has too many errors to name.
   const largest = handling.filter(({ rows }) => rows.length === most && most > MAX_NAMES).slice(0, 1);
-  return [...handling.filter((group) => !largest.includes(group)), ...largest].map((group): Entry => {
+  return [...handling.filter((group) => !largest.includes(group)), ...largest].map((group): CellLine => {
     const { ways } = group;
     const rows = cell.rows.filter(({ row }) => group.rows.includes(row));
     // A group without rows is a test for errors that cannot occur.
@@ -93,10 +93,12 @@ export function entriesOf(cell: Cell): readonly Entry[] {
 }
 
 /** One entry for each error of a cell. */
-export const rowEntriesOf = (cell: Cell): readonly Entry[] =>
-  cell.rows.length === 0 ? entriesOf(cell) : cell.rows.map((row) => ({ ...row, label: errorName(row.row) }));
+export const rowEntriesOf = (cell: Cell): readonly CellLine[] =>
+  cell.rows.length === 0
+    ? linesOfCell(cell)
+    : cell.rows.map((row) => ({ ...row, label: errorName(row.row) }));
 
-export const cellText = (cell: Cell): string => entriesOf(cell).map(entryText).join('; ');
+export const cellText = (cell: Cell): string => linesOfCell(cell).map(cellLineText).join('; ');
 
 export interface Column {
   readonly heading: string;

@@ -3,7 +3,7 @@ import { htmlPage } from './html.js';
 import { jsonText } from './json.js';
 import { markdownText } from './markdown.js';
 import { totalsOf } from './totals.js';
-import { terminalText } from './terminal.js';
+import { mapsText } from './terminal.js';
 import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from '../configuration.js';
 import { MAP_HELP } from '../help.js';
 import { mappedFiles } from './mapped-files.js';
@@ -41,7 +41,7 @@ export async function mapCommand(args: readonly string[], io: Io): Promise<numbe
     markdown: () => markdownText(maps, { rows }),
     html: () => htmlPage(maps, { rows }),
     terminal: () =>
-      terminalText(maps, {
+      mapsText(maps, {
         rows,
         width: widthOf(io),
         paint: painter(values.output === undefined && wantsColor(values.color, io)),

@@ -11,7 +11,7 @@ import {
   parseSourceFile,
   skippedFile,
   type SkippedFile,
-  type Failure,
+  type ReadFailure,
   type SourceFile,
 } from '../source-file.js';
 import { suppressedReports } from '../suppressed-reports.js';
@@ -24,7 +24,7 @@ export interface MappedFiles {
   readonly skipped: readonly string[];
 }
 
-function mapOf(file: SourceFile): HandlingMap | SkippedFile | Failure {
+function mapOf(file: SourceFile): HandlingMap | SkippedFile | ReadFailure {
   const parsed = parseSourceFile(file);
   if ('failure' in parsed) return parsed;
   const { sourceCode, context } = parsed;

@@ -2,15 +2,15 @@ import { withVisibleControls } from '../terminal/control-characters.js';
 import type { HandlingMap, MapReport, TransactionTable } from './handling-map.js';
 import {
   columnsOf,
-  entriesOf,
-  entryText,
+  linesOfCell,
+  cellLineText,
   gapsOf,
   hasContent,
   otherFilesText,
   reportNote,
   rowEntriesOf,
   titleOf,
-  type Entry,
+  type CellLine,
 } from './layout.js';
 import { fullPlace, lineOf, shortPlace } from './places.js';
 import { totalsOf, totalsText } from './totals.js';
@@ -45,8 +45,8 @@ const cellCode = (text: string): string =>
 
 const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
-function entryMarkdown(entry: Entry): string {
-  const text = escaped(entryText(entry));
+function entryMarkdown(entry: CellLine): string {
+  const text = escaped(cellLineText(entry));
   return entry.verdict === 'wrong' ? `**${text}**` : text;
 }
 
@@ -75,7 +75,7 @@ function tableLines(table: TransactionTable, rows: boolean): string[] {
         `**${operation.operation}** ${escaped(shortPlace(operation.call))}<br>${cellCode(operation.code)}`,
         ...columns.map(({ cellOf }) => {
           const cell = cellOf(operation);
-          return cell ? (rows ? rowEntriesOf : entriesOf)(cell).map(entryMarkdown).join('<br>') : '';
+          return cell ? (rows ? rowEntriesOf : linesOfCell)(cell).map(entryMarkdown).join('<br>') : '';
         }),
       ]),
     ),

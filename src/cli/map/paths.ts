@@ -1,19 +1,19 @@
 /* Turns timelines, the steps that the analysis records after an error, into the paths that a cell shows. */
-import type { Position, TimelineStep, Timeline } from '../../analysis/timeline-result.js';
-import { isHandled, type Failure } from './handled.js';
+import type { TextPosition, TimelineStep, Timeline } from '../../analysis/timeline-result.js';
+import { isHandled, type MapFailure } from './handled.js';
 import type { MapStep, Path, Place } from './handling-map.js';
 import { placeKey } from './places.js';
 import { stepWords, UNSEEN_WORDS } from './words.js';
 
 export interface PathOptions {
-  readonly failure: Failure;
+  readonly failure: MapFailure;
   /** Whether a rule reports that the transaction is left open. */
   readonly isLeftOpen: boolean;
-  readonly placeAt: (position: Position) => Place;
+  readonly placeAt: (position: TextPosition) => Place;
 }
 
 /** The steps that show whether the error is handled. `unseen` marks code that the analysis cannot judge. */
-function relevantSteps(steps: readonly TimelineStep[], failure: Failure): readonly TimelineStep[] {
+function relevantSteps(steps: readonly TimelineStep[], failure: MapFailure): readonly TimelineStep[] {
   const isKnownHandled = isHandled(steps, failure);
   return steps.filter(({ kind }, index) => {
     // After an error that leaves the producer unusable there is nothing to abort.

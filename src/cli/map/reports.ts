@@ -23,7 +23,7 @@ export function ruleOf(kind: FindingKind): Rule {
 }
 
 /** The report of the finding at an index of a list. */
-export function reportOf(finding: Finding, index: number): MapReport {
+export function mapReportOf(finding: Finding, index: number): MapReport {
   const rule = ruleOf(finding.kind);
   return {
     number: index + 1,

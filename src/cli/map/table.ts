@@ -4,9 +4,9 @@
  */
 import type { Finding } from '../../analysis/result.js';
 import type {
-  Coverage,
+  MistakeCoverage,
   Handling,
-  Position,
+  TextPosition,
   RecordedCall,
   RecordedTransaction,
 } from '../../analysis/timeline-result.js';
@@ -14,7 +14,7 @@ import { type VariantTable } from '../../analysis/domain/variants.js';
 import { categoryOfError } from '../../clients/overrides.js';
 import { CATEGORIES, OPERATIONS, type Category } from '../../taxonomy/index.js';
 import { functionNameAt } from './function-name.js';
-import type { Failure } from './handled.js';
+import type { MapFailure } from './handled.js';
 import type {
   Assessment,
   Cell,
@@ -30,16 +30,16 @@ import type {
 import { pathsKey, pathsOf } from './paths.js';
 import { startOf } from './places.js';
 import { shortCode } from '../../support/short-code.js';
-import { isAboutHandling, reportOf } from './reports.js';
+import { isAboutHandling, mapReportOf } from './reports.js';
 import { worstOf } from './verdicts.js';
 import { stepWords } from './words.js';
 import type { FindingKind } from '../../analysis/checks/finding-kind.js';
-import { DESCRIPTORS } from '../kind-descriptors.js';
+import { CLI_DESCRIPTORS } from '../kind-descriptors.js';
 
 export interface TableOptions {
   /** False if a limit was reached, so that paths may be missing. */
   readonly isComplete: boolean;
-  readonly placeAt: (position: Position) => Place;
+  readonly placeAt: (position: TextPosition) => Place;
 }
 
 interface Context extends TableOptions {
@@ -50,7 +50,7 @@ interface Context extends TableOptions {
 /** An error of the application has one variant, so its bit set has one bit. */
 const APPLICATION_ERROR = 1n;
 
-type Covered = readonly Coverage<Finding>[];
+type Covered = readonly MistakeCoverage<Finding>[];
 
 /** The mistakes that belong in a table. `mask` has the errors that lead to a mistake, as a bit set. */
 const aboutHandling = (coverage: Covered): Covered =>
@@ -93,7 +93,7 @@ function reportedPaths(coverage: Covered, kindOf: (kind: FindingKind) => MapStep
 function assess(
   { timelines, coverage }: Handling<Finding>,
   variants: bigint,
-  failure: Failure,
+  failure: MapFailure,
   context: Context,
 ): Assessment {
   // `cellOf` shows a test for abortable errors separately, in the abortable column.
@@ -164,7 +164,10 @@ const inReadingOrder = (a: OperationLine, b: OperationLine): number =>
   a.call.line - b.call.line ||
   a.call.column - b.call.column;
 
-export function tableOf(transaction: RecordedTransaction<Finding>, options: TableOptions): TransactionTable {
+export function mapTableOf(
+  transaction: RecordedTransaction<Finding>,
+  options: TableOptions,
+): TransactionTable {
   const { kind, client, begin, node, calls, applicationErrors, withoutError } = transaction;
   const context = { ...options, findings: findingsIn(transaction) };
   const operations = calls.map((call): OperationLine => ({
@@ -178,7 +181,7 @@ export function tableOf(transaction: RecordedTransaction<Finding>, options: Tabl
     lines.push({ of: 'own', ...assess(applicationErrors, APPLICATION_ERROR, { operation: 'own' }, context) });
   }
   const mistakes = aboutHandling(withoutError);
-  const ways = reportedPaths(mistakes, (mistake) => DESCRIPTORS[mistake].stepWithoutError ?? 'goes-on');
+  const ways = reportedPaths(mistakes, (mistake) => CLI_DESCRIPTORS[mistake].stepWithoutError ?? 'goes-on');
   if (ways.length > 0) {
     lines.push({ of: 'none', verdict: 'wrong', ways, reports: numbersOf(mistakes, context) });
   }
@@ -190,6 +193,6 @@ export function tableOf(transaction: RecordedTransaction<Finding>, options: Tabl
     ...(node && begin?.file !== undefined && { via: startOf(node) }),
     operations: operations.sort(inReadingOrder),
     own: lines,
-    reports: context.findings.map(reportOf),
+    reports: context.findings.map(mapReportOf),
   };
 }

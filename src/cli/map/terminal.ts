@@ -3,19 +3,19 @@ import type { Cell, HandlingMap, MapReport, OperationLine, TransactionTable } fr
 import {
   cellText,
   columnsOf,
-  entriesOf,
-  entryText,
+  linesOfCell,
+  cellLineText,
   gapsOf,
   otherFilesText,
   reportNote,
   rowEntriesOf,
   titleOf,
-  type Entry,
+  type CellLine,
 } from './layout.js';
 import { fullPlace, lineOf, shortPlace } from './places.js';
 import { totalsOf, totalsText } from './totals.js';
 import { HEADINGS, LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.js';
-import { wrapped } from '../terminal/wrap.js';
+import { wrappedLines } from '../terminal/wrap.js';
 import type { Paint, Style } from '../terminal/paint.js';
 
 export interface TerminalOptions {
@@ -41,11 +41,11 @@ interface Line {
 }
 
 const linesOf = (text: string, width: number, style: Style): Line[] =>
-  wrapped(text, width).map((line) => ({ text: line, style }));
+  wrappedLines(text, width).map((line) => ({ text: line, style }));
 
 /** An entry with a hanging indent. */
-const entryLines = (entry: Entry, width: number): Line[] =>
-  wrapped(entryText(entry), width - 2).map((text, index) => ({
+const entryLines = (entry: CellLine, width: number): Line[] =>
+  wrappedLines(cellLineText(entry), width - 2).map((text, index) => ({
     text: index === 0 ? text : `  ${text}`,
     style: entry.verdict,
   }));
@@ -62,10 +62,10 @@ function footnote(
 ): string[] {
   const indent = ' '.repeat(marker.length);
   return [
-    ...wrapped(heading, width - marker.length).map((line, index) =>
+    ...wrappedLines(heading, width - marker.length).map((line, index) =>
       paint(style, (index === 0 ? marker : indent) + line),
     ),
-    ...wrapped(message, width - marker.length).map((line) => indent + line),
+    ...wrappedLines(message, width - marker.length).map((line) => indent + line),
   ];
 }
 
@@ -114,7 +114,7 @@ function grid(table: TransactionTable, widths: readonly number[], { paint }: Ter
         [...linesOf(operationName(line), first, 'strong'), ...linesOf(line.code, first, 'faint')],
         ...columns.map(({ cellOf, width }) => {
           const cell = cellOf(line);
-          return cell ? entriesOf(cell).flatMap((entry) => entryLines(entry, width)) : [];
+          return cell ? linesOfCell(cell).flatMap((entry) => entryLines(entry, width)) : [];
         }),
       ]),
     ]),
@@ -142,7 +142,7 @@ function mergedCells({ cells }: OperationLine): { readonly heading: string; read
 function list(table: TransactionTable, { width, paint, rows }: TerminalOptions): string[] {
   const indented = (indent: string, lines: readonly Line[]): string[] =>
     lines.map(({ text, style }) => indent + paint(style, text));
-  const entries = (indent: string, all: readonly Entry[]): string[] =>
+  const entries = (indent: string, all: readonly CellLine[]): string[] =>
     indented(
       indent,
       all.flatMap((entry) => entryLines(entry, Math.max(22, width - indent.length))),
@@ -155,8 +155,8 @@ function list(table: TransactionTable, { width, paint, rows }: TerminalOptions):
         ? line.cells.map((cell) => ({ heading: HEADINGS[cell.category], cell }))
         : mergedCells(line)
       ).flatMap(({ heading, cell }) => [
-        ...wrapped(heading, width - 2).map((text) => `  ${text}`),
-        ...(rows ? entries('    ', rowEntriesOf(cell)) : entries('  ', entriesOf(cell))),
+        ...wrappedLines(heading, width - 2).map((text) => `  ${text}`),
+        ...(rows ? entries('    ', rowEntriesOf(cell)) : entries('  ', linesOfCell(cell))),
       ]),
     ]),
     ...table.own.flatMap((line) => [paint('strong', OWN_NAMES[line.of]), ...entries('  ', [line])]),
@@ -166,7 +166,9 @@ function list(table: TransactionTable, { width, paint, rows }: TerminalOptions):
 function fileLines(map: HandlingMap, options: TerminalOptions): string[] {
   const { width, paint, rows } = options;
   const section = (heading: string, body: readonly string[]): string[] =>
-    body.length === 0 ? [] : [...wrapped(heading, width).map((line) => paint('strong', line)), ...body, ''];
+    body.length === 0
+      ? []
+      : [...wrappedLines(heading, width).map((line) => paint('strong', line)), ...body, ''];
   const reportLines = (report: MapReport): string[] => {
     const { number, rule, place, message, suppressed } = report;
     const heading = `${fullPlace(map.file, place)} ${rule}${reportNote(report)}`;
@@ -177,9 +179,9 @@ function fileLines(map: HandlingMap, options: TerminalOptions): string[] {
       const widths = rows ? undefined : columnWidths(table, width);
       const otherFiles = otherFilesText(table);
       return section(`${map.file}:${lineOf(table)}`, [
-        ...wrapped(titleOf(table), width),
+        ...wrappedLines(titleOf(table), width),
         ...(widths ? grid(table, widths, options) : list(table, options)),
-        ...(otherFiles === undefined ? [] : wrapped(otherFiles, width)),
+        ...(otherFiles === undefined ? [] : wrappedLines(otherFiles, width)),
         ...table.reports.flatMap(reportLines),
       ]);
     }),
@@ -194,7 +196,7 @@ function fileLines(map: HandlingMap, options: TerminalOptions): string[] {
 }
 
 /** Maps for a terminal, followed by a legend and the totals. */
-export function terminalText(maps: readonly HandlingMap[], options: TerminalOptions): string {
+export function mapsText(maps: readonly HandlingMap[], options: TerminalOptions): string {
   const lines = maps.flatMap((map) =>
     fileLines(map, { ...options, width: Math.min(options.width, MAX_WIDTH) }),
   );

@@ -4,7 +4,7 @@ import { withVisibleControls } from './control-characters.js';
  * Breaks a text into lines, cutting words that are longer than a line. All text from the user's files passes
  * through here, so this is where its control characters are made visible.
  */
-export function wrapped(text: string, width: number): string[] {
+export function wrappedLines(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';
   for (const given of withVisibleControls(text).split(' ')) {

@@ -3,7 +3,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
 
 /** The declaration of `this.name` in its class: a field, or a parameter property of the constructor. */
-export function fieldOf(access: TSESTree.Node): TSESTree.Node | undefined {
+export function classFieldOf(access: TSESTree.Node): TSESTree.Node | undefined {
   if (access.type !== T.MemberExpression || access.object.type !== T.ThisExpression) return undefined;
   const name = memberName(access);
   if (name === undefined) return undefined;

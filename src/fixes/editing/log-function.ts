@@ -11,7 +11,7 @@ import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { isTrustedLogger } from '../loggers.js';
 import { isTested } from './dead-branch.js';
-import { fieldOf } from './fields.js';
+import { classFieldOf } from './fields.js';
 import { isSameCode } from './statements.js';
 
 /** Whether a path such as `this.logger` has the same value at another place of its function. */
@@ -30,7 +30,7 @@ function isAvailableAt(source: Source, path: TSESTree.Node, place: TSESTree.Node
 /** Whether a logger has the type `any`, or its type or value comes from a known logging package. */
 function hasKnownSignature(context: FixContext, logger: TSESTree.Node): boolean {
   const { sourceCode: source } = context;
-  const declaration = fieldOf(logger) ?? variableOf(source, logger)?.identifiers[0];
+  const declaration = classFieldOf(logger) ?? variableOf(source, logger)?.identifiers[0];
   if (declaration?.type !== T.PropertyDefinition && declaration?.type !== T.Identifier) return false;
   const type = declaration.typeAnnotation?.typeAnnotation;
   if (type && type.type !== T.TSTypeReference) return type.type === T.TSAnyKeyword;

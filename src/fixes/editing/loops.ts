@@ -33,7 +33,7 @@ export const conditionsOf = (loop: LoopNode): TSESTree.Node[] =>
   'test' in loop ? operandsOf(loop.test) : [];
 
 /** The expressions in the head of a loop that a single pass no longer evaluates. */
-export const headOf = (loop: LoopNode): TSESTree.Node[] =>
+export const loopHeadOf = (loop: LoopNode): TSESTree.Node[] =>
   'right' in loop
     ? [loop.right]
     : [loop.test, 'update' in loop ? loop.update : null].filter((part) => part !== null);

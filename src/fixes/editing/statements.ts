@@ -257,7 +257,7 @@ export function lastExpression({ body }: FunctionNode): TSESTree.Expression | un
 export const onlyExpression = (fn: FunctionNode): TSESTree.Expression | undefined =>
   fn.body.type === T.BlockStatement && fn.body.body.length > 1 ? undefined : lastExpression(fn);
 
-export const bodyOf = (branch: TSESTree.Statement): StatementList =>
+export const branchBodyOf = (branch: TSESTree.Statement): StatementList =>
   branch.type === T.BlockStatement ? branch.body : [branch];
 
 /** Whether two pieces of code have the same tokens, apart from semicolons. */

@@ -21,7 +21,12 @@ import {
 } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
-import { bodyOf, statementsAfter, statementsBefore, type StatementList } from '../editing/statements.js';
+import {
+  branchBodyOf,
+  statementsAfter,
+  statementsBefore,
+  type StatementList,
+} from '../editing/statements.js';
 import { reaches } from '../calls.js';
 import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { mentionsRollback } from './prose.js';
@@ -73,7 +78,9 @@ function suitsFailedCommit(context: FixContext, statements: StatementList, error
     if (statement.type === T.IfStatement) {
       return (
         doesOnly(context, statement.test, ...PASSIVE) &&
-        [statement.consequent, statement.alternate].every((branch) => !branch || bodyOf(branch).every(suits))
+        [statement.consequent, statement.alternate].every(
+          (branch) => !branch || branchBodyOf(branch).every(suits),
+        )
       );
     }
     // The next iteration may send the records again.

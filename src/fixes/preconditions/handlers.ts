@@ -144,5 +144,5 @@ export function testsOnlyError({ sourceCode }: FixContext, test: TSESTree.Node, 
 }
 
 /** How the failed operation of a finding delivers its error. */
-export const styleOf = ({ analysis, finding }: FixContext): string | undefined =>
+export const errorStyleOf = ({ analysis, finding }: FixContext): string | undefined =>
   analysis.sources.find(({ id }) => id === finding.error)?.style;

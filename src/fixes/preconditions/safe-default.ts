@@ -15,9 +15,9 @@ import { isCalled } from '../../support/syntax/usage.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import { performs } from '../calls.js';
 import type { FixContext } from '../candidate.js';
-import { defaultOf, fallsIntoDefault, isBareExit, type Branch } from '../editing/default-of.js';
+import { defaultOf, fallsIntoDefault, isBareExit, type BranchNode } from '../editing/default-of.js';
 import { namesIn } from '../editing/names.js';
-import { bodyOf, isThrowOf, siblingsAfter, type StatementList } from '../editing/statements.js';
+import { branchBodyOf, isThrowOf, siblingsAfter, type StatementList } from '../editing/statements.js';
 import { doesOnly, effectsOf, onlyRecords, type Effect } from '../effects.js';
 import { outcomesIn } from '../verification/recovery.js';
 import { hasOtherFailures, onlyClientCallsCanThrow } from './failures.js';
@@ -31,7 +31,7 @@ export interface SafeDefault {
   readonly handler: TSESTree.CatchClause;
   readonly errorName: string;
   /** The last branch of the handler, which the default follows. */
-  readonly last: Branch;
+  readonly last: BranchNode;
   /** The statement with which another branch closes the producer. Without it, the default only rethrows. */
   readonly close: TSESTree.Statement | undefined;
 }
@@ -40,12 +40,12 @@ const isLogLine = (context: FixContext, statement: TSESTree.Node): boolean =>
   onlyRecords(context, statement) && doesOnly(context, statement, 'log');
 
 /** The `if` statements of a chain, or the cases of a `switch`. */
-function branchesOf(statement: TSESTree.Node | null): readonly Branch[] {
+function branchesOf(statement: TSESTree.Node | null): readonly BranchNode[] {
   if (statement?.type === T.SwitchStatement) return statement.cases;
   return statement?.type === T.IfStatement ? [statement, ...branchesOf(statement.alternate)] : [];
 }
 
-const statementsOf = ({ consequent }: Branch): StatementList => [consequent].flat().flatMap(bodyOf);
+const statementsOf = ({ consequent }: BranchNode): StatementList => [consequent].flat().flatMap(branchBodyOf);
 
 /** Whether each branch of an `if` chain leaves, so that only the unlisted errors reach the next statement. */
 const allBranchesLeave = (statement: TSESTree.Node | null): boolean =>
@@ -61,7 +61,7 @@ const hasEarlyDefault = (branching: TSESTree.Node): boolean =>
  * The last branch of a handler that only chooses among errors, and whose default at most logs. The default
  * must be reached by the unlisted errors alone, and no statement may follow it.
  */
-function lastBranchOf(context: FixContext, { body }: TSESTree.BlockStatement): Branch | undefined {
+function lastBranchOf(context: FixContext, { body }: TSESTree.BlockStatement): BranchNode | undefined {
   const branching = body.findLast((statement) => branchesOf(statement).length > 0);
   const last = branching && branchesOf(branching).at(-1);
   if (!branching || !last) return undefined;
@@ -83,7 +83,7 @@ function lastBranchOf(context: FixContext, { body }: TSESTree.BlockStatement): B
 }
 
 /** The statement that closes the producer, in a branch that does nothing else but log, and then rethrows. */
-function closeIn(context: FixContext, branch: Branch, errorName: string): TSESTree.Statement | undefined {
+function closeIn(context: FixContext, branch: BranchNode, errorName: string): TSESTree.Statement | undefined {
   const statements = statementsOf(branch);
   const [close, ...others] = statements.slice(0, -1).filter((statement) => !isLogLine(context, statement));
   const isPlainClose =
@@ -168,7 +168,7 @@ function canRethrow(context: FixContext, { parent: attempt }: TSESTree.CatchClau
 function promisesToContinue(
   { sourceCode }: FixContext,
   handler: TSESTree.CatchClause,
-  listed: readonly Branch[],
+  listed: readonly BranchNode[],
 ): boolean {
   const branchCode = listed.flatMap(({ consequent }) => consequent);
   return [
@@ -180,7 +180,7 @@ function promisesToContinue(
     .some(({ value }) => announcesSurvival(value));
 }
 
-const testOf = (branch: Branch): TSESTree.Node =>
+const testOf = (branch: BranchNode): TSESTree.Node =>
   branch.type === T.IfStatement ? branch.test : branch.parent.discriminant;
 
 /** The default that `--fix` may add to the handler of a finding. Undefined if a condition does not hold. */

@@ -17,7 +17,7 @@ import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { isKept, type Change } from '../editing/change.js';
 import { isRising, limitsIn, stepsIn } from '../editing/counters.js';
-import { fieldOf } from '../editing/fields.js';
+import { classFieldOf } from '../editing/fields.js';
 import { conditionsOf, isLoopVariable } from '../editing/loops.js';
 import { statementListOf } from '../editing/statements.js';
 import type { RetryLoop } from './retry-loop.js';
@@ -43,7 +43,7 @@ export function initialValueOf(
   const { sourceCode: source } = context;
   const valueOfName = (name: TSESTree.Node): number | boolean | undefined => {
     if (name.type === T.MemberExpression) {
-      const field = fieldOf(name);
+      const field = classFieldOf(name);
       if (field?.type === T.PropertyDefinition && field.readonly && field.value?.type === T.Literal) {
         return constantOf(source, field.value);
       }

@@ -15,7 +15,7 @@ import {
 } from '../applicability.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
-import { defaultOf, isBareExit, linesOf, type Branch } from '../editing/default-of.js';
+import { defaultOf, isBareExit, linesOf, type BranchNode } from '../editing/default-of.js';
 import { indentAt, layoutOf } from '../editing/layout.js';
 import {
   endOfLineComments,
@@ -107,7 +107,7 @@ function withoutCondition(context: FixContext, found: GuardedRecovery): Change |
 }
 
 /** The tier for a `throw` in the default. A line such as `console.warn('skipped')` may then be false. */
-function safetyOfAddedThrow(source: Source, branch: Branch): Applicability {
+function safetyOfAddedThrow(source: Source, branch: BranchNode): Applicability {
   const { statements } = defaultOf(source, branch);
   return statements.every(alwaysLeaves) || hasThrow(statements) ? SAFE : OUTDATES_LOG;
 }
@@ -226,7 +226,7 @@ const relabelled = ({ parent, test, range }: TSESTree.SwitchCase): Change | unde
     : undefined;
 
 /** Copies the recovery into the default branch, and leaves the existing tests as they are. */
-function copied(source: Source, branch: Branch, code: StatementList): Change | undefined {
+function copied(source: Source, branch: BranchNode, code: StatementList): Change | undefined {
   const { statements, add } = defaultOf(source, branch);
   const isInDefault = (statement: TSESTree.Statement): boolean =>
     statements.some(

@@ -33,7 +33,7 @@ import {
 import { directOperationsAt, localCallee, operationsIn } from '../calls.js';
 import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
-import { alwaysThrows, attemptOf, errorOf, styleOf } from '../preconditions/handlers.js';
+import { alwaysThrows, attemptOf, errorOf, errorStyleOf } from '../preconditions/handlers.js';
 import { forced, forcedGuard, prefersForcedGuard } from './forced-test.js';
 import { canForce, isLocal } from './forcible-tests.js';
 import type { Repair } from './repair.js';
@@ -77,7 +77,12 @@ function replacedByHandler(
     : globalPathOf(sourceCode, second)?.startsWith('console.');
   const isNeedless = onlyLogs && addsNothing(context, body, statementsBefore(code, first.range[0]));
   // Delete the whole statement, unless its result is returned or other code waits for its callback.
-  if (isNeedless && styleOf(context) !== 'callback' && statement && statement.type !== T.ReturnStatement) {
+  if (
+    isNeedless &&
+    errorStyleOf(context) !== 'callback' &&
+    statement &&
+    statement.type !== T.ReturnStatement
+  ) {
     return deleted(sourceCode, statement);
   }
 
@@ -108,7 +113,7 @@ function ownHandlingOf(
   handler: Handler,
   call: TSESTree.CallExpression,
 ): readonly [TSESTree.Node, TSESTree.Node | null | undefined] | undefined {
-  if (styleOf(context) === 'callback' && isFunction(handler) && !isChainCall(handler.parent)) {
+  if (errorStyleOf(context) === 'callback' && isFunction(handler) && !isChainCall(handler.parent)) {
     const last = call.arguments.at(-1);
     const isCallback =
       last && (declaredFunction(context.sourceCode, last) ?? isParameter(context.sourceCode, last));
@@ -137,7 +142,7 @@ function thrown(context: FixContext, call: TSESTree.Node, name: string): Edit | 
   // `throw` is a statement, so it must replace a whole one: `await send();`, `const result = await send();`,
   // or `send();` with a synchronous client.
   const stored = value !== call && assigneeOf(call)?.parent?.parent;
-  const statement = awaitingStatement(call) ?? (styleOf(context) === 'sync' ? discardOf(call) : stored);
+  const statement = awaitingStatement(call) ?? (errorStyleOf(context) === 'sync' ? discardOf(call) : stored);
   if (statement) return replaced(statement.range, `throw ${name}${layoutOf(context.sourceCode).semicolon}`);
   return discardOf(call) ? undefined : replaced(value.range, `Promise.reject(${name})`);
 }

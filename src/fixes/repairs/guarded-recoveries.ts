@@ -9,15 +9,15 @@ import { wrapped } from '../../support/syntax/unwrapped.js';
 import { isParameter, variableOf } from '../../support/syntax/variables.js';
 import { reaches } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
-import type { Branch } from '../editing/default-of.js';
-import { bodyOf, siblingsAfter, type StatementList } from '../editing/statements.js';
+import type { BranchNode } from '../editing/default-of.js';
+import { branchBodyOf, siblingsAfter, type StatementList } from '../editing/statements.js';
 import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { caughtNameOf, testsOnlyError } from '../preconditions/handlers.js';
 
 export interface GuardedRecovery {
   /** The handler that has the branch, or a function that it calls. */
   readonly owner: Handler;
-  readonly branch: Branch;
+  readonly branch: BranchNode;
   readonly condition: TSESTree.Node;
   /** The value of the condition that leads to the recovery. */
   readonly value: boolean;
@@ -55,21 +55,21 @@ function widened(
 }
 
 /** The `if` or `case` that a condition belongs to. */
-function branchOf({ parent }: TSESTree.Node): Branch | undefined {
+function branchOf({ parent }: TSESTree.Node): BranchNode | undefined {
   if (parent?.type === T.LogicalExpression) return branchOf(parent);
   return parent?.type === T.IfStatement || parent?.type === T.SwitchCase ? parent : undefined;
 }
 
 /** The statements that run if the condition of a branch has this value. */
-function statementsOf(branch: Branch, value: boolean): StatementList {
+function statementsOf(branch: BranchNode, value: boolean): StatementList {
   if (branch.type === T.SwitchCase) {
     const { consequent = [] } =
       branch.parent.cases.find((other) => other.range[0] >= branch.range[0] && other.consequent.length > 0) ??
       {};
-    return value ? consequent.flatMap(bodyOf).filter(({ type }) => type !== T.BreakStatement) : [];
+    return value ? consequent.flatMap(branchBodyOf).filter(({ type }) => type !== T.BreakStatement) : [];
   }
   const side = value ? branch.consequent : branch.alternate;
-  if (side) return bodyOf(side);
+  if (side) return branchBodyOf(side);
   // After `if (!isFenced(error)) return;`, the statements that follow serve as the `else`.
   return alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [];
 }

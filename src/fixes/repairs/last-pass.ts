@@ -14,7 +14,7 @@ import { usesOf, variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { limitsIn, stepsIn } from '../editing/counters.js';
-import { alwaysEnds, entryConditionsOf, headOf, singlePass } from '../editing/loops.js';
+import { alwaysEnds, entryConditionsOf, loopHeadOf, singlePass } from '../editing/loops.js';
 import { statementsAfter } from '../editing/statements.js';
 import { doesOnly, PASSIVE } from '../effects.js';
 import { forced } from './forced-test.js';
@@ -55,11 +55,12 @@ export function asLastPass(context: FixContext, loop: LoopNode): Repair[] {
     limitsIn(source, [loop.body, ...statementsAfter(loop)], steps).size > limits.size;
   if (testsCountOnSuccess) return [];
   // The loop's head goes, so a counter that it advances would have the wrong value.
-  const needsCount = headOf(loop)
+  const needsCount = loopHeadOf(loop)
     .flatMap((part) => nodesIn(source, part).filter(isWritten))
     .flatMap((counter) => usesOf(source, counter))
-    .some((use) => ![...headOf(loop), ...handlers].some((part) => contains(part, use)));
-  if (needsCount || ![...headOf(loop), ...limits.keys()].every((test) => canForce(context, test))) return [];
+    .some((use) => ![...loopHeadOf(loop), ...handlers].some((part) => contains(part, use)));
+  if (needsCount || ![...loopHeadOf(loop), ...limits.keys()].every((test) => canForce(context, test)))
+    return [];
   return [
     { change: [...pass, ...Array.from(limits, ([test, value]) => forced(test, value))], between: handlers },
   ];

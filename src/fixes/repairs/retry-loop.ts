@@ -9,12 +9,12 @@ import { usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { limitsIn, stepsIn } from '../editing/counters.js';
-import { alwaysEnds, conditionsOf, entryConditionsOf, headOf } from '../editing/loops.js';
+import { alwaysEnds, conditionsOf, entryConditionsOf, loopHeadOf } from '../editing/loops.js';
 import { flagFalsifying } from '../editing/flags.js';
-import { bodyOf, siblingsAfter, statementsAfter, type StatementList } from '../editing/statements.js';
+import { branchBodyOf, siblingsAfter, statementsAfter, type StatementList } from '../editing/statements.js';
 
 /** The code after a loop that runs only if every attempt has failed, such as `if (!sent) throw lastError`. */
-export interface Ending {
+export interface LoopEnding {
   readonly statements: StatementList;
   /** The same statements, or the `if` around them. */
   readonly holders: StatementList;
@@ -36,7 +36,7 @@ export interface RetryLoop {
   readonly failureLimits: ReadonlyMap<TSESTree.Node, boolean>;
   /** A counter or a list of delays limits the attempts. */
   readonly isBounded: boolean;
-  readonly ending: Ending | undefined;
+  readonly ending: LoopEnding | undefined;
 }
 
 /** The parts of a retry loop. Undefined if it continues after a success: it then iterates over records. */
@@ -51,7 +51,11 @@ export function retryLoopOf(
     [attempt.block, ...rest].some((statement) => alwaysEnds(source, loop, statement)) ||
     alwaysEnds(source, loop, loop.body, [handler]);
   // The `try` must be directly in the loop, and no condition such as `while (tx.isActive())` may skip it.
-  if (!bodyOf(loop.body).includes(attempt) || !endsOnSuccess || entryConditionsOf(source, loop).length > 0) {
+  if (
+    !branchBodyOf(loop.body).includes(attempt) ||
+    !endsOnSuccess ||
+    entryConditionsOf(source, loop).length > 0
+  ) {
     return undefined;
   }
   const steps = stepsIn(source, loop);
@@ -78,7 +82,7 @@ function endingOf(
   loop: LoopNode,
   { parent: { block }, param }: TSESTree.CatchClause,
   steps: readonly TSESTree.Node[],
-): Ending | undefined {
+): LoopEnding | undefined {
   const following = siblingsAfter(loop);
   const [next] = following;
   // A success leaves the function, so only a failure gets past the loop.
@@ -91,7 +95,7 @@ function endingOf(
     block.body.some((statement) => flagFalsifying(source, statement, next.test)) ||
     copiesOf(source, param).includes(next.test) ||
     limitsIn(source, [next.test], steps).get(next.test);
-  return isFailure ? { statements: bodyOf(next.consequent), holders: [next] } : undefined;
+  return isFailure ? { statements: branchBodyOf(next.consequent), holders: [next] } : undefined;
 }
 
 /** The uses of the variables to which a caught error is assigned. */
@@ -122,7 +126,7 @@ export function readsCounterOnSuccess(
   { loop, handler, afterFailure, ending }: RetryLoop,
 ): boolean {
   const { parent: attempt } = handler;
-  const failureOnly = [...headOf(loop), handler, ...afterFailure, ...(ending?.holders ?? [])];
+  const failureOnly = [...loopHeadOf(loop), handler, ...afterFailure, ...(ending?.holders ?? [])];
   const successSkipsUpdate = [attempt.block, ...siblingsAfter(attempt)].some(alwaysLeaves);
   // A counter in the update of a `for` advances after the body. Only code after the loop sees that, and only
   // if a success reaches the update.
@@ -132,7 +136,7 @@ export function readsCounterOnSuccess(
       .filter((use) => !failureOnly.some((part) => contains(part, use)))
       .some((use) => !isInUpdate || (use.range[0] >= loop.range[1] && !successSkipsUpdate));
   };
-  return headOf(loop)
+  return loopHeadOf(loop)
     .flatMap((part) => nodesIn(source, part))
     .filter(isWritten)
     .some(isRead);

@@ -27,7 +27,7 @@ import { doesOnly, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
 import { attemptOf, passesWorkOn, safetyOfReaching } from '../preconditions/handlers.js';
 import { mayBeRefusedAsBusy } from '../preconditions/producers.js';
-import { fatesIn, outcomesOf } from '../verification/recovery.js';
+import { fatesIn, errorOutcomesOf } from '../verification/recovery.js';
 import { findingsOfHandler } from './guarded-recoveries.js';
 
 /** Whether the producer is replaced after some error of the calls that reach the handler. */
@@ -37,7 +37,7 @@ const isEverReplaced = (context: FixContext): boolean =>
 /** Whether a path of the finding ends with an abort, or the handler aborts before the recovery's `code`. */
 function abortsTransaction(context: FixContext, handler: Handler, code: StatementList): boolean {
   const endsAborted = findingsOfHandler(context).some((finding) =>
-    outcomesOf(finding, context.analysis).some((outcome) => outcome.isAborted),
+    errorOutcomesOf(finding, context.analysis).some((outcome) => outcome.isAborted),
   );
   const isEarlyExit = (node: TSESTree.Node): boolean =>
     node.type === T.IfStatement && alwaysLeaves(node.consequent);

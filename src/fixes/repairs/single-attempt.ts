@@ -7,7 +7,7 @@ import { wrapped } from '../../support/syntax/unwrapped.js';
 import type { FixContext, Source } from '../candidate.js';
 import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
 import { indentAt, layoutOf, moved } from '../editing/layout.js';
-import { headOf, singlePass } from '../editing/loops.js';
+import { loopHeadOf, singlePass } from '../editing/loops.js';
 import { namedErrorOf, substituted } from '../editing/names.js';
 import { endBefore, innerIndent, isThrowOf, statementListOf } from '../editing/statements.js';
 import { doesOnly } from '../effects.js';
@@ -24,7 +24,7 @@ import {
   readsCounterOnSuccess,
   retryLoopOf,
   testsCounterLater,
-  type Ending,
+  type LoopEnding,
   type RetryLoop,
 } from './retry-loop.js';
 
@@ -88,7 +88,8 @@ function asLastAttempt(context: FixContext, retry: RetryLoop): Repair | undefine
   const { loop, handler, afterFailure, failureLimits } = retry;
   const pass = singlePass(source, loop);
   if (!pass || readsCounterOnSuccess(source, retry)) return undefined;
-  if (![...headOf(loop), ...failureLimits.keys()].every((test) => canForce(context, test))) return undefined;
+  if (![...loopHeadOf(loop), ...failureLimits.keys()].every((test) => canForce(context, test)))
+    return undefined;
   // An autofix needs a last attempt whose failure it can imitate. For a send, the limit must be a constant.
   const hasLastAttempt = finding.kind === 'resend' ? hasConstantAttempts(context, retry) : retry.isBounded;
   return {
@@ -139,7 +140,7 @@ function canRethrow(context: FixContext, retry: RetryLoop, errorName: string): b
 function endingInHandler(
   context: FixContext,
   retry: RetryLoop,
-  { statements, holders }: Ending,
+  { statements, holders }: LoopEnding,
   errorName: string,
 ): Change {
   const { sourceCode: source, target } = context;

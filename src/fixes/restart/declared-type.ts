@@ -15,7 +15,7 @@ import { lastNameOf, memberName, staticName } from '../../support/syntax/static-
 import { variableNamed } from '../../support/syntax/variables.js';
 import { parsedFiles, type Code } from '../calls.js';
 import type { FixContext } from '../candidate.js';
-import { fieldOf } from '../editing/fields.js';
+import { classFieldOf } from '../editing/fields.js';
 
 /** How many declarations are followed from the producer to its type, and how many re-exports of one name. */
 const MAX_DEPTH = 20;
@@ -106,7 +106,7 @@ function typeSourcesOf(context: FixContext, at: Declaration, depth: number): (De
     return partsOf(node).flatMap((part) => (part ? { ...at, node: part } : []));
   }
 
-  const field = fieldOf(node);
+  const field = classFieldOf(node);
   if (field) return [{ ...at, node: field }];
   const owner = node.object.type === T.ThisExpression ? enclosingClass(node) : node.object;
   return owner ? fieldIn(context, { ...at, node: owner }, memberName(node), depth) : [];

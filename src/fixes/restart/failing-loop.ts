@@ -18,7 +18,7 @@ import type { FixContext, Source } from '../candidate.js';
 import { siblingsAfter } from '../editing/statements.js';
 import { lengthOf } from '../repairs/attempt-count.js';
 import type { RetryLoop } from '../repairs/retry-loop.js';
-import { LoopVariables, type Values } from './loop-variables.js';
+import { LoopVariables, type LoopValues } from './loop-variables.js';
 
 const MAX_ATTEMPTS = 1000;
 const MAX_PATHS = 100;
@@ -34,7 +34,7 @@ const UNCONDITIONAL = [
 
 /** One way in which some statements complete. A path that throws is dropped. */
 interface Path {
-  readonly values: Values;
+  readonly values: LoopValues;
   /** The `break`, `continue` or `return` that has ended it, or a statement that is not understood. */
   readonly exit?: TSESTree.Node | undefined;
   /** The send has failed in this iteration. */

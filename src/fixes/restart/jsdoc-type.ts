@@ -12,7 +12,7 @@ import { childrenOf } from '../../support/syntax/walk.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { definitionOf, functionOf, parsedFiles, type Code } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
-import { fieldOf } from '../editing/fields.js';
+import { classFieldOf } from '../editing/fields.js';
 import { referencesLike } from './references.js';
 
 /** A JSDoc tag with a type that a producer can have, unlike `{string}`, `{Promise<void>}` or `{*}`. */
@@ -35,7 +35,7 @@ function originsOf({ source, node: start }: Code): Code[] {
     // A field may have its comment at its declaration, or at an assignment such as `this.producer = link`.
     if (node.type === T.MemberExpression) {
       const uses = referencesLike(source, node).map(({ parent }) => parent);
-      return [node.object, fieldOf(node), ...uses.filter((use) => use?.type === T.AssignmentExpression)];
+      return [node.object, classFieldOf(node), ...uses.filter((use) => use?.type === T.AssignmentExpression)];
     }
 
     const definitions = variableOf(source, node)?.defs ?? [];

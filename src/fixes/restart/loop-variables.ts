@@ -6,7 +6,7 @@ import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isAbsentValue, isLoop } from '../../support/syntax/node-kinds.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { variableOf, type Variable } from '../../support/syntax/variables.js';
+import { variableOf, type ScopeVariable } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { initialValueOf } from '../repairs/attempt-count.js';
@@ -15,12 +15,12 @@ import type { RetryLoop } from '../repairs/retry-loop.js';
 /** `'absent'` is null or undefined, and `'error'` is the caught error. */
 type Value = number | boolean | 'absent' | 'error' | 'unknown';
 
-export type Values = ReadonlyMap<Variable, Value>;
+export type LoopValues = ReadonlyMap<ScopeVariable, Value>;
 
 interface Result {
   readonly value: Value;
   /** The variables after the evaluation. */
-  readonly values: Values;
+  readonly values: LoopValues;
 }
 
 const OPERATORS: Readonly<Record<string, (a: number, b: number) => Value>> = {
@@ -55,7 +55,7 @@ const mayBe = (truth: boolean, value: Value): boolean =>
 
 export class LoopVariables {
   /** The values with which the loop starts. Only these variables are tracked. */
-  readonly initial = new Map<Variable, Value>();
+  readonly initial = new Map<ScopeVariable, Value>();
 
   constructor(
     readonly context: FixContext,
@@ -74,7 +74,7 @@ export class LoopVariables {
   }
 
   /** Whether a variable is new each time that the loop starts, and nothing but the loop assigns it. */
-  #isTrackable({ references }: Variable, declarator: TSESTree.VariableDeclarator): boolean {
+  #isTrackable({ references }: ScopeVariable, declarator: TSESTree.VariableDeclarator): boolean {
     const { loop } = this.retry;
     const fn = enclosingFunction(loop);
     const outerLoops = this.context.sourceCode.getAncestors(loop).filter(isLoop);
@@ -94,19 +94,19 @@ export class LoopVariables {
     return this.#writtenIn(code).length > 0;
   }
 
-  #writtenIn(code: TSESTree.Node): Variable[] {
+  #writtenIn(code: TSESTree.Node): ScopeVariable[] {
     return [...this.initial.keys()].filter(({ references }) =>
       references.some((use) => use.isWrite() && contains(code, use.identifier)),
     );
   }
 
   /** The variables after a test, on each path on which it has the given outcome. */
-  assuming(test: TSESTree.Node, truth: boolean, values: Values): Values[] {
+  assuming(test: TSESTree.Node, truth: boolean, values: LoopValues): LoopValues[] {
     return this.evaluate(test, values).flatMap((result) => (mayBe(truth, result.value) ? result.values : []));
   }
 
   /** There are several results if an unknown operand of `&&` or `||` decides what is evaluated. */
-  evaluate(expression: TSESTree.Node, values: Values): Result[] {
+  evaluate(expression: TSESTree.Node, values: LoopValues): Result[] {
     const node = unwrapped(expression);
     switch (node.type) {
       case T.VariableDeclarator:
@@ -147,7 +147,7 @@ export class LoopVariables {
     }
   }
 
-  #assignment({ left, operator, right }: TSESTree.AssignmentExpression, values: Values): Result[] {
+  #assignment({ left, operator, right }: TSESTree.AssignmentExpression, values: LoopValues): Result[] {
     return this.evaluate(right, values).map((result) => {
       const value =
         operator === '='
@@ -157,7 +157,7 @@ export class LoopVariables {
     });
   }
 
-  #logical({ left, operator, right }: TSESTree.LogicalExpression, values: Values): Result[] {
+  #logical({ left, operator, right }: TSESTree.LogicalExpression, values: LoopValues): Result[] {
     // The right operand is skipped if the left one is true before `||`, or false before `&&`.
     const deciding = operator === '||';
     const results: Result[] = [];
@@ -171,7 +171,7 @@ export class LoopVariables {
   }
 
   /** Any other expression. A counter that it assigns, as `sleep(++attempt)` does, becomes unknown. */
-  #other(node: TSESTree.Node, values: Values): Result {
+  #other(node: TSESTree.Node, values: LoopValues): Result {
     const forgotten = this.#writtenIn(node).map((variable) => [variable, 'unknown'] as const);
     return { value: this.#read(node, values), values: new Map([...values, ...forgotten]) };
   }
@@ -185,7 +185,7 @@ export class LoopVariables {
     };
   }
 
-  #read(node: TSESTree.Node, values: Values): Value {
+  #read(node: TSESTree.Node, values: LoopValues): Value {
     if (isAbsentValue(node)) return 'absent';
     const variable = variableOf(this.context.sourceCode, node);
     const tracked = variable && values.get(variable);

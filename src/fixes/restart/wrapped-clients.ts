@@ -9,7 +9,7 @@ import { MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
 import { perProject } from '../../analysis/project/snapshot.js';
 import { foldersUpTo, isFile, readSource } from '../../analysis/project/file-system.js';
 import { dependenciesIn } from '../../analysis/project/resolution/manifest.js';
-import { membersOf } from '../../analysis/project/resolution/workspace.js';
+import { memberFoldersOf } from '../../analysis/project/resolution/workspace.js';
 import { forksOf } from '../../clients/forks.js';
 import { AST_TOKEN_TYPES } from '../../support/syntax/estree.js';
 import type { FixContext } from '../candidate.js';
@@ -39,8 +39,9 @@ function mayLockClient(file: string): boolean {
 const namesClient = perProject((folder, root): boolean => {
   const above = [...foldersUpTo(folder, root)];
   return (
-    [...above, ...membersOf(root)].some((member) => PACKAGE_NAME.test([...dependenciesIn(member)].join())) ||
-    above.some((parent) => LOCK_FILES.some((name) => mayLockClient(join(parent, name))))
+    [...above, ...memberFoldersOf(root)].some((member) =>
+      PACKAGE_NAME.test([...dependenciesIn(member)].join()),
+    ) || above.some((parent) => LOCK_FILES.some((name) => mayLockClient(join(parent, name))))
   );
 });
 

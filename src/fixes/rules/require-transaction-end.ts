@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { methodsOf, profileOf } from '../../clients/index.js';
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { exitsOf, type Exit } from '../../support/syntax/exits.js';
+import { exitsOf, type ExitStatement } from '../../support/syntax/exits.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { assigneeOf } from '../../support/syntax/usage.js';
 import { isGlobalName, usesOf } from '../../support/syntax/variables.js';
@@ -124,8 +124,10 @@ function abortBeforeExits(
   const ends = (code: TSESTree.Node): boolean =>
     handovers.some((use) => contains(code, use)) ||
     operationsIn(context, code).some((operation) => operation === 'abort' || operation === 'commit');
-  const isOpenAt = (exit: Exit): boolean => ![...statementsBefore(exit, statement.range[1]), exit].some(ends);
-  const isFailure = (exit: Exit): boolean => exit.type === T.ThrowStatement || !!enclosingCatch(exit);
+  const isOpenAt = (exit: ExitStatement): boolean =>
+    ![...statementsBefore(exit, statement.range[1]), exit].some(ends);
+  const isFailure = (exit: ExitStatement): boolean =>
+    exit.type === T.ThrowStatement || !!enclosingCatch(exit);
   // A normal exit after a send may lack a commit rather than an abort.
   const following = siblingsAfter(statement);
   const firstOperationAt =
@@ -144,7 +146,7 @@ function abortBeforeExits(
 }
 
 /** Whether an exit throws to a `catch` of its function. The abort belongs there. */
-function isCaught(exit: Exit): boolean {
+function isCaught(exit: ExitStatement): boolean {
   let attempt = exit.type === T.ThrowStatement ? enclosingTry(exit) : undefined;
   while (attempt && !attempt.handler) attempt = enclosingTry(attempt);
   return attempt !== undefined;

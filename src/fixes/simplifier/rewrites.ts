@@ -11,11 +11,11 @@ import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { removed, replaced, type Edit } from '../editing/change.js';
 import { decided, isTested, withoutItem } from '../editing/dead-branch.js';
-import { alwaysEnds, headOf, isSinglePass, singlePass } from '../editing/loops.js';
+import { alwaysEnds, loopHeadOf, isSinglePass, singlePass } from '../editing/loops.js';
 import { sharesVariables } from '../editing/names.js';
 import { deleted, hoisted, withoutHandler } from '../editing/removal.js';
 import {
-  bodyOf,
+  branchBodyOf,
   isRethrow,
   isSameCode,
   isUsing,
@@ -57,16 +57,21 @@ const mergeBranches: Rewrite = (source, node, { isPure }) => {
   const { consequent, alternate } = node;
   if (alternate && isEmptyBlock(alternate)) return [deleted(source, alternate)];
   if (alternate) {
-    return isSameCode(source, bodyOf(consequent), bodyOf(alternate)) && [hoisted(source, node, alternate)];
+    return (
+      isSameCode(source, branchBodyOf(consequent), branchBodyOf(alternate)) && [
+        hoisted(source, node, alternate),
+      ]
+    );
   }
   // `if (error.retriable) throw error; throw error;`
-  const isRepeated = alwaysLeaves(consequent) && isSameCode(source, bodyOf(consequent), siblingsAfter(node));
+  const isRepeated =
+    alwaysLeaves(consequent) && isSameCode(source, branchBodyOf(consequent), siblingsAfter(node));
   return (isRepeated || isEmptyBlock(consequent)) && [deleted(source, node)];
 };
 
 /** Removes the exit with which a branch ends, if the same exit follows the `if`. */
 const mergeExits: Rewrite = (source, node) => {
-  const branch = node.type === T.IfStatement && !node.alternate ? bodyOf(node.consequent) : [];
+  const branch = node.type === T.IfStatement && !node.alternate ? branchBodyOf(node.consequent) : [];
   const exit = branch.at(-1);
   if (!exit || !alwaysLeaves(exit) || sharesVariables(source, branch, [exit])) return undefined;
   const following = siblingsAfter(node);
@@ -106,7 +111,7 @@ const removeLoop: Rewrite = (source, node, { isPure }) => {
   if (isSinglePass(node)) return !exitsOf([node.body]).some(isJump) && [hoisted(source, node, node.body)];
   if (!alwaysEnds(source, node, node.body)) return undefined;
   // The update of a `for` does not run if its body always leaves.
-  const head = headOf(node).filter(
+  const head = loopHeadOf(node).filter(
     (part) => !('update' in node && part === node.update && alwaysLeaves(node.body)),
   );
   return head.every(isPure) && singlePass(source, node);

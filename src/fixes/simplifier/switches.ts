@@ -8,7 +8,7 @@ import { withoutTest } from '../editing/dead-branch.js';
 import { indentAt, layoutOf, moved } from '../editing/layout.js';
 import { deleted } from '../editing/removal.js';
 import {
-  bodyOf,
+  branchBodyOf,
   isSameCode,
   statementListOf,
   rangeWithComments,
@@ -21,7 +21,7 @@ const isBreak = (node: TSESTree.Node | undefined): boolean => node?.type === T.B
 /** The statements that run for a case, without the final `break`. */
 export function statementsOfCase(node: TSESTree.SwitchCase): StatementList {
   const { cases } = node.parent;
-  const all = cases.slice(cases.indexOf(node)).flatMap(({ consequent }) => consequent.flatMap(bodyOf));
+  const all = cases.slice(cases.indexOf(node)).flatMap(({ consequent }) => consequent.flatMap(branchBodyOf));
   const end = all.findIndex(alwaysLeaves);
   return end < 0 ? all : all.slice(0, isBreak(all[end]) ? end : end + 1);
 }

@@ -23,7 +23,7 @@ import {
 } from '../applicability.js';
 import type { ToOld } from '../editing/change.js';
 import { enclosingStatement, statementsAfter } from '../editing/statements.js';
-import { NEVER_REUSED, outcomesIn, outcomesOf, RECOVERED } from './recovery.js';
+import { NEVER_REUSED, outcomesIn, errorOutcomesOf, RECOVERED } from './recovery.js';
 
 /** Whether the second abort of a finding may run and succeed, so that removing it may lose a recovery. */
 export function mayNeedSecondAbort({ kind, client, deadTest, quoted = {} }: Finding): boolean {
@@ -114,7 +114,7 @@ export function safetyOfFailure(
 ): Applicability {
   // No error has reached a retry behind a dead test, so none goes another way without it.
   if (finding.deadTest) return SAFE;
-  const local = safetyOfOutcomes(finding, outcomesOf(finding, after, toOld));
+  const local = safetyOfOutcomes(finding, errorOutcomesOf(finding, after, toOld));
   if (hasReason(local, MAY_GO_UNREPORTED) && surfacesSecondFailure(finding, before)) return UNRESOLVED;
   // These reasons concern what becomes of the producer, which a caller may take care of.
   if (!hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN)) return local;
@@ -128,9 +128,9 @@ export function safetyOfFailure(
  * point that has those errors.
  */
 function outcomesInCallers(finding: Finding, after: Analysis, toOld: ToOld): ErrorOutcome[] | undefined {
-  const local = outcomesOf(finding, after, toOld);
+  const local = errorOutcomesOf(finding, after, toOld);
   const callers = after.callers().flatMap(({ entryPoints }) => entryPoints);
-  const outer = outcomesOf(finding, { entryPoints: callers }, toOld);
+  const outer = errorOutcomesOf(finding, { entryPoints: callers }, toOld);
   const isFollowed = ({ node, outcomes }: EntryPoint): boolean =>
     !outcomes.some((outcome) => local.includes(outcome)) ||
     callers.some(({ calls }) => !node || calls.has(node));

@@ -8,7 +8,7 @@ import type { ToOld } from '../editing/change.js';
 import { hasOneClient } from '../preconditions/possible-callers.js';
 import { isErrorDiscarded } from '../preconditions/discarded-error.js';
 import { mayNeedSecondAbort } from './failure-safety.js';
-import { NEVER_REUSED, outcomesOf } from './recovery.js';
+import { NEVER_REUSED, errorOutcomesOf } from './recovery.js';
 
 /**
  * The tier of a repair that removes a retry and adds no exit.
@@ -26,7 +26,8 @@ export function safetyForCallers(context: FixContext, after: Analysis, toOld: To
     // broken producer.
     if (after.allFindings.some(({ kind }) => kind === 'abort-after-commit')) return OTHER_FILES_CALL;
     // Here the second abort could not have succeeded, and no caller can use the producer again.
-    if (!mayNeedSecondAbort(finding) && isNeverReused(outcomesOf(finding, after, toOld))) return NEEDS_REVIEW;
+    if (!mayNeedSecondAbort(finding) && isNeverReused(errorOutcomesOf(finding, after, toOld)))
+      return NEEDS_REVIEW;
   }
   // The function now fails where a second attempt could succeed, so each caller must deal with a failure.
   return OTHER_FILES_CALL;
@@ -46,7 +47,7 @@ function endsAsBefore(context: FixContext, after: Analysis, toOld: ToOld): boole
   // A caller may pass in the producer of another client, whose second abort can succeed.
   if (breaksOnFailedEnd(finding.client) && !hasOneClient(context)) {
     const entryPoints = after.callers().flatMap((caller) => caller.entryPoints);
-    const outer = outcomesOf(finding, { entryPoints }, toOld);
+    const outer = errorOutcomesOf(finding, { entryPoints }, toOld);
     if (outer.some(({ client }) => !breaksOnFailedEnd(client))) return false;
   }
 
@@ -58,6 +59,6 @@ function endsAsBefore(context: FixContext, after: Analysis, toOld: ToOld): boole
         operation === 'abort' && [finding.call, finding.node].some((code) => contains(code, call)),
     )
     .map(endingOf);
-  const now = outcomesOf(finding, after, toOld).map(endingOf);
+  const now = errorOutcomesOf(finding, after, toOld).map(endingOf);
   return now.length > 0 && now.every((ending) => before.includes(ending));
 }

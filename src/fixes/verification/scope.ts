@@ -101,7 +101,11 @@ export function entryPointsConcernedBy(
   ]);
 }
 
-export function scopeOf(proposal: Proposal, analysis: Analysis, source: Source): VerificationScope {
+export function verificationScopeOf(
+  proposal: Proposal,
+  analysis: Analysis,
+  source: Source,
+): VerificationScope {
   const selected = entryPointsConcernedBy(proposal, analysis, source);
   if (!selected) return wholeFile(analysis);
   const needed = new Set<Place>([...selected].flatMap(({ calls }) => [...calls]));

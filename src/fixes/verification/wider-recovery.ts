@@ -4,7 +4,7 @@ import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { REPLAYS_COMMIT, SAFE, UNRESOLVED, type Applicability } from '../applicability.js';
 import type { Proposal } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
-import { outcomesOf } from './recovery.js';
+import { errorOutcomesOf } from './recovery.js';
 
 /**
  * Whether unknown errors lead to a new producer. The recovery may exit on some paths, as when it cannot
@@ -25,7 +25,7 @@ export function safetyOfWiderRecovery(
   after: Analysis,
   toOld: ToOld,
 ): Applicability {
-  const isReplaced = (finding: Finding): boolean => getsNewProducer(outcomesOf(finding, after, toOld));
+  const isReplaced = (finding: Finding): boolean => getsNewProducer(errorOutcomesOf(finding, after, toOld));
   if (recovery === 'replaces' && !resolves.every(isReplaced)) return UNRESOLVED;
 
   // A broken producer refuses the replay of a failed commit's records, but a new one could write them twice.

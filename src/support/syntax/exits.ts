@@ -43,11 +43,11 @@ export const isProcessExit = (node: TSESTree.Node): boolean => {
 };
 
 /** A statement that completes abruptly. */
-export type Exit =
+export type ExitStatement =
   TSESTree.ThrowStatement | TSESTree.ReturnStatement | TSESTree.BreakStatement | TSESTree.ContinueStatement;
 
 /** The statements that transfer control out of a list of statements, not counting nested functions. */
-export function exitsOf(statements: readonly TSESTree.Node[]): Exit[] {
+export function exitsOf(statements: readonly TSESTree.Node[]): ExitStatement[] {
   return statements.flatMap((node) =>
     node.type === T.ThrowStatement || node.type === T.ReturnStatement || isJump(node)
       ? [node]
@@ -55,7 +55,7 @@ export function exitsOf(statements: readonly TSESTree.Node[]): Exit[] {
   );
 }
 
-function isTargetOf(exit: Exit, node: TSESTree.Node): boolean {
+function isTargetOf(exit: ExitStatement, node: TSESTree.Node): boolean {
   if (!isJump(exit)) return false;
   if (exit.label) return node.type === T.LabeledStatement && node.label.name === exit.label.name;
   return isLoop(node) || (node.type === T.SwitchStatement && exit.type === T.BreakStatement);

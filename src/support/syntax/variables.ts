@@ -2,10 +2,10 @@ import { AST_NODE_TYPES as T, type Source, type TSESLint, type TSESTree } from '
 import { unwrapped } from './unwrapped.js';
 import { hasType } from './node-kinds.js';
 
-export type Variable = TSESLint.Scope.Variable;
+export type ScopeVariable = TSESLint.Scope.Variable;
 
 /** The variable that the file declares under a name, as seen from a node. */
-export function variableNamed(source: Source, name: string, from: TSESTree.Node): Variable | undefined {
+export function variableNamed(source: Source, name: string, from: TSESTree.Node): ScopeVariable | undefined {
   for (let scope: TSESLint.Scope.Scope | null = source.getScope(from); scope; scope = scope.upper) {
     const variable = scope.set.get(name);
     if (variable?.defs.length) return variable;
@@ -17,7 +17,7 @@ export function variableNamed(source: Source, name: string, from: TSESTree.Node)
  * The declared variable that an identifier defines or refers to; undefined for property names, globals and
  * other nodes.
  */
-export function variableOf(source: Source, node: TSESTree.Node): Variable | undefined {
+export function variableOf(source: Source, node: TSESTree.Node): ScopeVariable | undefined {
   if (node.type !== T.Identifier) return undefined;
   for (let scope: TSESLint.Scope.Scope | null = source.getScope(node); scope; scope = scope.upper) {
     const variable = scope.set.get(node.name);
@@ -45,11 +45,11 @@ export function globalPathOf(source: Source, expression: TSESTree.Node): string 
 }
 
 /** Whether a variable is assigned after its declaration. */
-export const isReassigned = ({ references }: Variable): boolean =>
+export const isReassigned = ({ references }: ScopeVariable): boolean =>
   references.some((use) => use.isWrite() && use.init !== true);
 
 /** Whether a variable is declared by an `export` statement. */
-export const isDeclaredAsExport = ({ defs }: Variable): boolean =>
+export const isDeclaredAsExport = ({ defs }: ScopeVariable): boolean =>
   defs.some(({ name, node }) => {
     const declaration = node.type === T.VariableDeclarator ? node.parent : node;
     // The node of a parameter's definition is its function, which may be exported.
@@ -58,7 +58,7 @@ export const isDeclaredAsExport = ({ defs }: Variable): boolean =>
   });
 
 /** The initialiser of a variable that is never reassigned. */
-export function initialiserOf(variable: Variable | undefined): TSESTree.Node | undefined {
+export function initialiserOf(variable: ScopeVariable | undefined): TSESTree.Node | undefined {
   const declarator = variable?.defs[0]?.node;
   if (!variable || declarator?.type !== T.VariableDeclarator || declarator.id.type !== T.Identifier) {
     return undefined;

@@ -1,7 +1,7 @@
 /* What must hold in every run, stated over its trace. Nothing here depends on the analysis. */
 import type { FindingKind } from '../../../src/analysis/checks/finding-kind.js';
 import { profileOf, type Behaviour, type ClientId, type ErrorVariant } from '../../../src/clients/index.js';
-import { overrideOf } from '../../../src/clients/overrides.js';
+import { categoryOverrideOf } from '../../../src/clients/overrides.js';
 import { categoryOf, type Category, type Operation } from '../../../src/taxonomy/index.js';
 import type { OperationEvent, Fault, Trace } from './trace.js';
 
@@ -113,7 +113,7 @@ export type Effect = Category | 'before-send';
 export function effectOf(client: ClientId, operation: Operation, variant: ErrorVariant): Effect {
   if (variant.beforeSend) return 'before-send';
   return (
-    overrideOf(client, variant)?.category ??
+    categoryOverrideOf(client, variant)?.category ??
     categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation)
   );
 }

@@ -6,7 +6,7 @@ import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.js';
 import {
   handlingOf,
   HEALED_BY_ABORT,
-  type Handling,
+  type ResponseAction,
   type Request,
 } from '../../../src/clients/librdkafka-handling.js';
 import { rows } from '../../../src/taxonomy/index.js';
@@ -24,7 +24,7 @@ function functionText(file: string, name: string): string {
   return text.slice(start, text.indexOf('\n}', start));
 }
 
-const HANDLING_BY_ACTION: [string, Handling][] = [
+const HANDLING_BY_ACTION: [string, ResponseAction][] = [
   ['RD_KAFKA_ERR_ACTION_FATAL', 'fatal'],
   ['RD_KAFKA_ERR_ACTION_PERMANENT', 'abortable'],
   ['RD_KAFKA_ERR_ACTION_RETRY', 'retry'],
@@ -32,8 +32,8 @@ const HANDLING_BY_ACTION: [string, Handling][] = [
 ];
 
 /** The cases of the first switch in a function's text that knows the error, each with what is done there. */
-function casesOf(text: string): ReadonlyMap<string, Handling> {
-  const cases = new Map<string, Handling>();
+function casesOf(text: string): ReadonlyMap<string, ResponseAction> {
+  const cases = new Map<string, ResponseAction>();
   let open: string[] = [];
   let body = '';
   for (const line of text.slice(text.indexOf('switch (')).split('\n')) {
@@ -50,7 +50,7 @@ function casesOf(text: string): ReadonlyMap<string, Handling> {
   return cases;
 }
 
-const REQUESTS: [Request, string, string, Handling][] = [
+const REQUESTS: [Request, string, string, ResponseAction][] = [
   ['addPartitionsToTxn', 'rdkafka_txnmgr.c', 'rd_kafka_txn_handle_AddPartitionsToTxn', 'abortable'],
   ['addOffsetsToTxn', 'rdkafka_txnmgr.c', 'rd_kafka_txn_handle_AddOffsetsToTxn', 'abortable'],
   ['txnOffsetCommit', 'rdkafka_txnmgr.c', 'rd_kafka_txn_handle_TxnOffsetCommit', 'abortable'],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { profiles, variantsInAnyStyle } from '../../../src/clients/index.js';
 import { INFERRED_PROFILES } from '../../../src/clients/inferred.js';
-import { CATEGORY_OVERRIDES, categoryOfError, overrideOf } from '../../../src/clients/overrides.js';
+import { CATEGORY_OVERRIDES, categoryOfError, categoryOverrideOf } from '../../../src/clients/overrides.js';
 import { CATEGORIES, categoryOf, isRowId, OPERATIONS, rowOf } from '../../../src/taxonomy/index.js';
 
 const errors = [...profiles, ...INFERRED_PROFILES].flatMap((profile) =>
@@ -18,7 +18,7 @@ it.each(CATEGORIES)('an error follows its row to %s, unless an override is liste
     Object.assign(row, { after: { producerApi: category, transactionApi: category } });
     const changed = categoryOfError(profile.id, variant, operation);
     Object.assign(row, { after });
-    return changed !== (overrideOf(profile.id, variant)?.category ?? category);
+    return changed !== (categoryOverrideOf(profile.id, variant)?.category ?? category);
   });
 
   expect(wrong.map(({ profile, operation, row }) => `${profile.id} ${operation} ${row.id}`)).toEqual([]);
@@ -27,7 +27,8 @@ it.each(CATEGORIES)('an error follows its row to %s, unless an override is liste
 it.each(CATEGORY_OVERRIDES)('an override changes some category: $reason', (override) => {
   const changed = errors.filter(
     ({ profile, operation, variant, row }) =>
-      overrideOf(profile.id, variant) === override && categoryOf(row.id, operation) !== override.category,
+      categoryOverrideOf(profile.id, variant) === override &&
+      categoryOf(row.id, operation) !== override.category,
   );
 
   expect(changed).not.toEqual([]);

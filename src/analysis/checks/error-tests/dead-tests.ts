@@ -16,7 +16,7 @@
  */
 import { neverOccurs, type ClientId } from '../../../clients/index.js';
 import { isCanonicalName } from '../../../taxonomy/index.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import { functionsLeadingTo } from '../../engine/limits/gaps.js';
 import type { Entry, Interpreter } from '../../engine/interpreter.js';
 import { readsProperty } from '../../ir/property-reads.js';
@@ -53,7 +53,7 @@ function isDead(record: TestRecord, seesAll: boolean): boolean {
 /** Whether a caller that has nothing to do with transactions may bring its own errors to a test. */
 function mayGetOtherErrors(interpreter: Interpreter, { site, contexts, origins }: TestRecord): boolean {
   const fn = namedFunctionAround(interpreter, site);
-  const isInHandler = [...origins.values()].every(({ handler }) => handler && contains(handler.at, site.at));
+  const isInHandler = [...origins.values()].every(({ handler }) => handler && encloses(handler.at, site.at));
   // The errors of a `catch` depend on the callers only if they supply its code, as in `try { await fn(); }`.
   if (isInHandler && !(fn && callsParameter(fn))) return false;
   return !fn || hasUnseenCallers(interpreter, fn, contexts);

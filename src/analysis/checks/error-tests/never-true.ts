@@ -30,7 +30,7 @@ import {
   isAboutKafka,
   isOwnField,
   questionOf,
-  wordsIn,
+  wordsOfTest,
 } from './tested-properties.js';
 
 /** A branch on the error of an operation, in one calling context. */
@@ -76,7 +76,7 @@ function isMeantForKafka(interpreter: Interpreter, test: Term, seesOtherErrors: 
   // A test that names no error counts only if it is a method call or `instanceof`. Others, such as
   // `error.abortable === undefined`, check on purpose whether a field is missing.
   if (!question && !['method', 'instanceof'].includes(test.op)) return false;
-  return looksLikeKafkaErrorTest(wordsIn(test), seesOtherErrors);
+  return looksLikeKafkaErrorTest(wordsOfTest(test), seesOtherErrors);
 }
 
 /** Fills `branches` with every branch on an operation's error, by its {@link branchKey}. */

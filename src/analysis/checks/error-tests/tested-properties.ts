@@ -5,7 +5,7 @@
 import { CATEGORY_WORDS, FLAG_LIKE, NAME_LIKE, TYPE_LIKE } from '../../name-guesses/errors.js';
 import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.js';
 import { isFlag } from '../../../clients/index.js';
-import type { NamedError } from '../../domain/named-tests.js';
+import type { TestedError } from '../../domain/named-tests.js';
 import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../../domain/values.js';
 import { maskOf, variantsIn, variantTable, type VariantTable } from '../../domain/variants.js';
 import type { Interpreter } from '../../engine/interpreter.js';
@@ -87,7 +87,7 @@ export function questionOf(test: Term): Question | undefined {
  * The question of a test, with the error that its wording suggests, as in `isAbortable(error)`. If only the
  * wording is known, the question's `property` is `words`.
  */
-export function questionWithGuess(test: Term, named: NamedError | undefined): Question | undefined {
+export function questionWithGuess(test: Term, named: TestedError | undefined): Question | undefined {
   const exact = questionOf(test);
   return named ? { property: 'words', expected: named.spelling, ...exact, guess: named.exception } : exact;
 }
@@ -118,19 +118,19 @@ function rowNamedBy(expected: Question['expected']): RowId | undefined {
  * The field names, class names, strings and patterns in a test, joined by spaces. A known error code is
  * replaced by its name.
  */
-export function wordsIn(test: Value): string {
+export function wordsOfTest(test: Value): string {
   if (test.kind === 'constant') {
     const local = Object.entries(LIBRDKAFKA_CODES).find(([, code]) => code === test.value)?.[0];
     return local ?? rowNamedBy(primitiveOf(test)) ?? String(test.value);
   }
-  return test.kind === 'term' ? [classNameOf(test) ?? '', ...test.args.map(wordsIn)].join(' ') : '';
+  return test.kind === 'term' ? [classNameOf(test) ?? '', ...test.args.map(wordsOfTest)].join(' ') : '';
 }
 
 /** The kind of error that a test asks for, judging by its words. */
 export function categoryAskedFor(test: Term, operation: Operation): Category | 'before-send' | undefined {
   const row = rowNamedBy(questionOf(test)?.expected);
   if (row) return categoryOf(row, operation);
-  const words = wordsIn(test);
+  const words = wordsOfTest(test);
   return CATEGORY_WORDS.find(([pattern]) => pattern.test(words))?.[1];
 }
 

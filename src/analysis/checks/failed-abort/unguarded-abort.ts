@@ -13,7 +13,7 @@ import { isTimeout } from '../../../taxonomy/index.js';
 import { profileOf } from '../../../clients/index.js';
 import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { contains, isWithin, type Site } from '../../domain/sites.js';
+import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import { maskOf, rowsIn, without } from '../../domain/variants.js';
 import { errorsIn } from '../../engine/errors/error-flow.js';
 import type { Exit } from '../../engine/interpreter.js';
@@ -142,7 +142,7 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
     const fn = namedFunctionAround(interpreter, handler);
     if (!fn) return false;
 
-    const isDroppedByCaller = !recipient.chain.some(({ at }) => contains(fn.at, at));
+    const isDroppedByCaller = !recipient.chain.some(({ at }) => encloses(fn.at, at));
     return isDroppedByCaller && hasUnseenCallers(interpreter, fn, handlers.keys());
   }
 

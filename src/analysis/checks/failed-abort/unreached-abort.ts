@@ -7,7 +7,7 @@
  */
 import { JAVA_ABORT } from '../../../clients/java-methods.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
-import { contains, type Site } from '../../domain/sites.js';
+import { encloses, type Site } from '../../domain/sites.js';
 import { isLogCall } from '../../engine/calls/escalation.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import type { Block, Location } from '../../ir/instructions.js';
@@ -28,28 +28,28 @@ export function hasSecondAbort(
   const functions = handler && project.moduleOf(handler.at.file)?.functions;
   if (!handler || !functions) return false;
   const code = functions
-    .filter(({ at }) => contains(at, handler.at) || contains(handler.at, at))
+    .filter(({ at }) => encloses(at, handler.at) || encloses(handler.at, at))
     .flatMap(allInstructionsOf);
 
   // The handler calls `tx.abort()`, or the `rollBack()` through which the first abort was made.
   const calls = code.filter((instruction) => instruction.op === 'call');
   const callsToAbort = calls.filter((call) => abort.chain.some(({ at }) => at === call.at));
   const names = [...ABORTS, ...callsToAbort.flatMap(({ path }) => path.slice(-1))];
-  if (calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? ''))) {
+  if (calls.some(({ at, path }) => encloses(handler.at, at) && names.includes(path.at(-1) ?? ''))) {
     return true;
   }
 
   // The handler calls `decide(error)`, which has the test and mentions an abort.
   const helpers = test.chain
     .slice(handler.chain.length)
-    .map(({ at }) => project.moduleOf(at.file)?.functions.findLast((fn) => contains(fn.at, at)));
+    .map(({ at }) => project.moduleOf(at.file)?.functions.findLast((fn) => encloses(fn.at, at)));
   if (helpers.some((fn) => ABORTS.some((name) => fn?.names.has(name)))) return true;
 
   // `for (;;) try { return await tx.abort(); } catch (error) { if (!isAbortable(error)) throw error; }`
   const leadsTo = (site: Site | undefined, place: Location): boolean =>
-    site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
+    site?.chain.some(({ at }) => at !== place && encloses(place, at)) === true;
   const loops = code.filter((instruction) => instruction.op === 'repeat');
-  return loops.some(({ at }) => contains(at, handler.at) && leadsTo(abort, at) && !leadsTo(begin, at));
+  return loops.some(({ at }) => encloses(at, handler.at) && leadsTo(abort, at) && !leadsTo(begin, at));
 }
 
 /**
@@ -62,7 +62,7 @@ export function useOfCurriedHandler(interpreter: Interpreter, { handler }: Error
   if (!handler?.caller || !functions?.some(({ at }) => at === handler.at)) return undefined;
   const use = userSite(handler.caller);
   const factory = functionAround(interpreter, handler.at);
-  return factory && !use.chain.some(({ at }) => contains(factory, at)) ? use : undefined;
+  return factory && !use.chain.some(({ at }) => encloses(factory, at)) ? use : undefined;
 }
 
 /** Whether a branch throws, and at most logs or creates an error before. */

@@ -14,7 +14,7 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  */
-import { contains, isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
+import { encloses, isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark } from '../../domain/state.js';
 import { shapeOf } from '../../domain/values.js';
 import { derivesFrom, isBatchPayload, isUncommittedOffsets } from '../../kafka/consumers/batches.js';
@@ -50,7 +50,7 @@ export const staleOffsets: Check = ({ interpreter, report }) => {
     // `depth > 0` leaves out the top level, which contains every name of the file.
     return functions.some(
       ({ at, names, depth }) =>
-        depth > 0 && site.chain.some((call) => contains(at, call.at)) && names.has('resolveOffset'),
+        depth > 0 && site.chain.some((call) => encloses(at, call.at)) && names.has('resolveOffset'),
     );
   }
 

@@ -1,7 +1,7 @@
 /* Where a finding is reported: at the code that has to change. */
 import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
-import { contains, isWithin, type Site } from '../../domain/sites.js';
+import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
@@ -41,7 +41,7 @@ export function functionAround(interpreter: Interpreter, at: Location): Location
   for (const decorator of interpreter.decorated.values()) if (decorator.at === at) return decorator.method.at;
   return interpreter.project
     .moduleOf(at.file)
-    ?.functions.findLast((fn) => fn.depth > 0 && fn.at !== at && contains(fn.at, at))?.at;
+    ?.functions.findLast((fn) => fn.depth > 0 && fn.at !== at && encloses(fn.at, at))?.at;
 }
 
 /**
@@ -69,7 +69,7 @@ export function outsideHelper(interpreter: Interpreter, step: Site, site: Site):
   // path, but not `step`.
   const caller = outerCalls.findLast(({ at }) => {
     const around = functionAround(interpreter, at);
-    return around && !contains(around, step.at) && innerCalls.some((inner) => contains(around, inner.at));
+    return around && !encloses(around, step.at) && innerCalls.some((inner) => encloses(around, inner.at));
   });
   if (!caller) return step;
 

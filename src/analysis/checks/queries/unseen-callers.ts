@@ -3,7 +3,7 @@
  * a database, and a method that its own class calls may have other callers in the files that import it.
  */
 import { oncePer } from '../../../support/memoize.js';
-import { contains, type Site } from '../../domain/sites.js';
+import { encloses, type Site } from '../../domain/sites.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
@@ -17,7 +17,7 @@ const mentionsOf = oncePer(({ name }: IrFunction, { functions }: IrModule): Loca
 );
 
 export const namedFunctionAround = ({ project }: Interpreter, { at }: Site): IrFunction | undefined =>
-  project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at));
+  project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && encloses(fn.at, at));
 
 /** Whether a function runs code that its caller supplies, as `retry(() => publish())` does. */
 export const callsParameter = (fn: IrFunction): boolean =>
@@ -34,6 +34,6 @@ export function hasUnseenCallers({ project }: Interpreter, fn: IrFunction, seen:
   if (at.file !== linted.file || linted.exports.has(name)) return true; // other files may call it
   const calls = [...seen].flatMap(({ chain }) => chain.map((site) => site.at));
   const isSeen = (mention: Location): boolean =>
-    contains(at, mention) || calls.some((call) => contains(call, mention)); // recursive, or in a seen chain
+    encloses(at, mention) || calls.some((call) => encloses(call, mention)); // recursive, or in a seen chain
   return !mentionsOf(fn, linted).every(isSeen) || (!isPrivate && project.isCalledByImporter(name));
 }

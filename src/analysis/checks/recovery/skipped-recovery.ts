@@ -17,7 +17,7 @@
  */
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import { has, Status, type Choice, type ErrorOrigin } from '../../domain/errors.js';
-import { contains, isWithin, type Site } from '../../domain/sites.js';
+import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import { union } from '../../domain/values.js';
 import { isSubset, overlap, without } from '../../domain/variants.js';
 import type { Interpreter } from '../../engine/interpreter.js';
@@ -77,7 +77,7 @@ function reportedSiteOf(interpreter: Interpreter, handler: Site, call: Site): Si
   const isCallback = interpreter.project
     .moduleOf(handler.at.file)
     ?.functions.some(({ at }) => at === handler.at);
-  if (!isCallback || contains(handler.at, call.at) || !isWithin(call, handler)) return handler;
+  if (!isCallback || encloses(handler.at, call.at) || !isWithin(call, handler)) return handler;
   return call.caller?.beside(functionAround(interpreter, call.at)) ?? handler;
 }
 

@@ -15,7 +15,7 @@ import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import { DoubtReason } from '../../domain/doubts.js';
 import { has, Status, STORED, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { contentsOf } from '../../domain/heap.js';
-import { contains, isWithin, entrySiteOf } from '../../domain/sites.js';
+import { encloses, isWithin, entrySiteOf } from '../../domain/sites.js';
 import type { Session } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import { creationSiteOf } from '../../domain/values.js';
@@ -103,7 +103,7 @@ function wasNeverKept(
 function withDecidingHandler(origin: ErrorOrigin, innermost: Frame | undefined): ErrorOrigin {
   const { handler, choices } = origin;
   const test = choices.at(-1)?.site;
-  const isTestedByCallee = handler && test && isWithin(test, handler) && !contains(handler.at, test.at);
+  const isTestedByCallee = handler && test && isWithin(test, handler) && !encloses(handler.at, test.at);
   if (!isTestedByCallee) return origin;
 
   for (let frame = innermost; frame; frame = frame.parent) {

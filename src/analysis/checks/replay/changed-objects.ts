@@ -18,7 +18,7 @@ import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from 
 import { recomputationsOf } from '../../engine/calls/repeated-computations.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { DELIVERY_FIELDS } from '../../kafka/records/records.js';
-import { operandsOf } from './unknown-results.js';
+import { callInputsOf } from './unknown-results.js';
 
 /** The objects that values hold or serialise as a whole: `job` in `encode(job)`, but not in `job.id`. */
 export const wholeObjectsIn = (interpreter: Interpreter, values: Iterable<Value>): Set<Value> =>
@@ -29,7 +29,7 @@ export const wholeObjectsIn = (interpreter: Interpreter, values: Iterable<Value>
     // `try`, a handler that changes `job` does not change `body`.
     return recomputationsOf(interpreter).get(part) === false
       ? []
-      : [...part.args, ...operandsOf(interpreter, part)];
+      : [...part.args, ...callInputsOf(interpreter, part)];
   });
 
 /** Whether a value adds or subtracts 1, as `(job.attempts ?? 0) + 1` does. */

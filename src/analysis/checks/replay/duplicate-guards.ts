@@ -16,7 +16,7 @@ import { nameIn, partsOf, freshTermsOf, type Term, type Value } from '../../doma
 import type { Interpreter } from '../../engine/interpreter.js';
 import type { Observer, OperationEvent } from '../../kafka/events.js';
 import { sourcesOf } from './record-sources.js';
-import { calleePathOf, isEncoded, operandsOf } from './unknown-results.js';
+import { calleePathOf, isEncoded, callInputsOf } from './unknown-results.js';
 
 /** Whether a result comes from an awaited `new Promise`, which unlike an unknown promise is a heap object. */
 const awaitsNewPromise = (interpreter: Interpreter, result: Term): boolean =>
@@ -38,7 +38,7 @@ function valuesAskedAbout(interpreter: Interpreter, test: Value, error: ErrorRec
     .flatMap((answer) =>
       awaitsNewPromise(interpreter, answer)
         ? error.origins.flatMap(({ payloads }) => payloads)
-        : operandsOf(interpreter, answer),
+        : callInputsOf(interpreter, answer),
     );
 }
 

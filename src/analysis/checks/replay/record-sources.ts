@@ -20,7 +20,7 @@ import { bodyOf } from '../../kafka/records/records.js';
 import { isModelCode } from '../../project/project.js';
 import { wholeObjectsIn } from './changed-objects.js';
 import type { Inputs } from './same-inputs.js';
-import { calleePathOf, isEncoded, isFetched, isFetchedByEncoder, operandsOf } from './unknown-results.js';
+import { calleePathOf, isEncoded, isFetched, isFetchedByEncoder, callInputsOf } from './unknown-results.js';
 
 /** What a value is computed from, itself included. The search stops at `inputs` and at shared objects. */
 export function sourcesOf(
@@ -30,7 +30,7 @@ export function sourcesOf(
 ): Value[] {
   const sources = reachableFrom([value], (part) => {
     if (inputs?.has(part)) return [];
-    if (part.kind === 'term') return part.op === 'await' ? operandsOf(interpreter, part) : part.args;
+    if (part.kind === 'term') return part.op === 'await' ? callInputsOf(interpreter, part) : part.args;
     return interpreter.shared.has(part) ? [] : contentsOf(state.get(part));
   });
   return [...sources].filter(({ kind }) => kind !== 'constant');

@@ -6,7 +6,7 @@ import {
   functionsIn,
   functionsNamed,
   mayReach,
-  nodesIn,
+  irNodesIn,
   sourceValueOf,
 } from '../../engine/calls/reached-code.js';
 import type { Interpreter } from '../../engine/interpreter.js';
@@ -49,7 +49,7 @@ export function isFetchedByEncoder(interpreter: Interpreter, value: Value): bool
     callee !== undefined &&
     isEncoded(interpreter, value) &&
     functionsIn(sourceValueOf(interpreter, callee)).some((fn) =>
-      nodesIn(interpreter, fn).some((node) => mayFetch(interpreter, node)),
+      irNodesIn(interpreter, fn).some((node) => mayFetch(interpreter, node)),
     )
   );
 }
@@ -89,7 +89,7 @@ export function isFetched(interpreter: Interpreter, value: Value): boolean {
 }
 
 /** The arguments of the call, or the receiver of `order.serialize()`. */
-export function operandsOf(interpreter: Interpreter, value: Value): readonly Value[] {
+export function callInputsOf(interpreter: Interpreter, value: Value): readonly Value[] {
   const [callee, ...args] = callOf(interpreter, value);
   return args.length === 0 && callee?.kind === 'term' && isEncoded(interpreter, value) ? callee.args : args;
 }

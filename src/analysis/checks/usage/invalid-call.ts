@@ -21,7 +21,7 @@ import {
 import type { State } from '../../domain/state.js';
 import {
   fieldNameOf,
-  isFunction,
+  isCallable,
   isNullish,
   constantTextOf,
   type Term,
@@ -149,7 +149,7 @@ function detailOf(event: ClientCall, usesGetter: () => boolean): DetailOf<'inval
   const { method, client, invocation } = event;
   const { operation, style } = method;
   const { args, rest, code } = invocation;
-  if (style === 'promise' && args.some(isFunction)) {
+  if (style === 'promise' && args.some(isCallable)) {
     return operation === 'begin' ? 'useless-callback' : 'ignored-callback';
   }
   // A missing callback is not reported for a send or a close.

@@ -14,7 +14,7 @@
  */
 import { looksLikeOtherClient } from '../../name-guesses/clients.js';
 import { profileOf } from '../../../clients/index.js';
-import { contains, entrySiteOf } from '../../domain/sites.js';
+import { encloses, entrySiteOf } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
@@ -56,14 +56,14 @@ function isCreatedPrivately({ interpreter, producer, site }: OperationEvent): bo
   return callsToCreation.every(({ at, caller }) => {
     // Skip the entry point, and any function that also leads to the send: neither is such a getter.
     if (!caller?.caller || site.chain.includes(caller)) return true;
-    const fn = functions.findLast((candidate) => contains(candidate.at, at));
+    const fn = functions.findLast((candidate) => encloses(candidate.at, at));
     if (!fn) return false;
 
     // Any other caller may have it connected, as in `connectWithRetry(getProducer())`.
     const users = functions.filter((user) =>
       instructionsOf([user], 'call').some((call) => calleeNameOf(call) === fn.name),
     );
-    if (!users.every((user) => namesBegin(user) || contains(user.at, caller.at))) return false;
+    if (!users.every((user) => namesBegin(user) || encloses(user.at, caller.at))) return false;
     return fn.isPrivate || (variables.has(fn.name ?? '') && !exported.includes(fn));
   });
 }

@@ -3,7 +3,7 @@
  * such as `ORDER_FAILED` and `OrderEvents.Failed`. A listener's module is never run, so a constant is looked
  * up in the code that declares it.
  */
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { IrModule, Item, Location, Operand } from '../../ir/instructions.js';
 import { readSource } from '../../project/file-system.js';
 import { constantKeyOf, nodesOf, type Node } from '../../project/references.js';
@@ -50,7 +50,7 @@ function textsAt(path: readonly string[], module: IrModule): string[] {
   // Two enums may both have a member `Failed`, so it must lie inside each owner whose definition is found.
   const owners = path.slice(0, -1).map(named);
   const isInOwners = ({ at }: Definition): boolean =>
-    owners.every((found) => found.length === 0 || found.some((owner) => contains(owner.at, at)));
+    owners.every((found) => found.length === 0 || found.some((owner) => encloses(owner.at, at)));
   return named(path.at(-1))
     .filter(isInOwners)
     .flatMap(({ text }) => text ?? []);

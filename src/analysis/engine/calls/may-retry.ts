@@ -3,9 +3,9 @@
  * because the options of their instance, such as a `fallback`, may be unknown.
  */
 import { looksLikeRetrying } from '../../name-guesses/control-flow.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
-import { isFunction, type Value } from '../../domain/values.js';
+import { isCallable, type Value } from '../../domain/values.js';
 import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
 import { isModelCode } from '../../project/project.js';
@@ -59,10 +59,10 @@ export function mayRetry(
   const method = fieldOf(interpreter, state, receiver, name);
   // Without its source, a retry cannot be ruled out.
   if (method?.kind !== 'closure') return true;
-  const callbacks = args.flatMap((arg, index) => (isFunction(arg) ? [method.fn.parameterNames[index]] : []));
+  const callbacks = args.flatMap((arg, index) => (isCallable(arg) ? [method.fn.parameterNames[index]] : []));
   return mayReach(interpreter, [method.fn], ({ code, fn, module }, reached) => {
     if (code.op === 'read' && callbacks.includes(code.variable.name)) {
-      return handlersIn([...reached]).some((handler) => contains(handler, code.at));
+      return handlersIn([...reached]).some((handler) => encloses(handler, code.at));
     }
     if (code.op !== 'call') return false;
     if (fn.blocks.some(({ isInLoop }) => isInLoop) || mayRecurseWithTask(fn)) return true;

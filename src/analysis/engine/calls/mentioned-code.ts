@@ -8,7 +8,7 @@ import { exportersOfImport } from '../../project/source-files.js';
 import type { AnalysisScope } from '../../selection/scope.js';
 
 /** A function of the project. */
-export interface Code {
+export interface ProjectFunction {
   readonly module: IrModule;
   readonly fn: IrFunction;
 }
@@ -26,7 +26,7 @@ export function modulesBehind(local: string, module: IrModule, { root, parser }:
  * Whether a function is `error` or `complete` in `subscribe({ next, error, complete })`. These get none of
  * the stream's values, and no other code calls them.
  */
-export function isEndOfStream({ fn, module }: Code): boolean {
+export function isEndOfStream({ fn, module }: ProjectFunction): boolean {
   if (fn.name !== 'error' && fn.name !== 'complete') return false;
   return find(module, 'closure', fn)
     .flatMap(({ users }) => users.filter(({ code }) => code.op === 'object'))
@@ -34,13 +34,17 @@ export function isEndOfStream({ fn, module }: Code): boolean {
     .some(({ code }) => code.op === 'call' && calleeNameOf(code) === 'subscribe');
 }
 
-const declaredIn = (module: IrModule, isWanted: (name: string) => boolean): Code[] =>
+const declaredIn = (module: IrModule, isWanted: (name: string) => boolean): ProjectFunction[] =>
   module.functions
     .flatMap((fn) => (fn.name !== undefined && isWanted(fn.name) ? { module, fn } : []))
     .filter((code) => !isEndOfStream(code));
 
 /** The functions that a module declares or imports under some names. */
-export function functionsNamed(names: ReadonlySet<string>, module: IrModule, scope: AnalysisScope): Code[] {
+export function declaredFunctions(
+  names: ReadonlySet<string>,
+  module: IrModule,
+  scope: AnalysisScope,
+): ProjectFunction[] {
   const imported = [...module.imports]
     .filter(([local]) => names.has(local))
     .flatMap(([local, binding]) =>
@@ -61,7 +65,7 @@ function typeNamesOf(name: string, module: IrModule): string[] {
 }
 
 /** The method that `holder.renew()` calls, if the module imports `holder` or its type. */
-function importedMethodsOf(call: Call, module: IrModule, scope: AnalysisScope): Code[] {
+function importedMethodsOf(call: Call, module: IrModule, scope: AnalysisScope): ProjectFunction[] {
   const receiver = call.path.at(-2);
   if (receiver === undefined) return [];
   return [receiver, ...typeNamesOf(receiver, module)]
@@ -70,11 +74,11 @@ function importedMethodsOf(call: Call, module: IrModule, scope: AnalysisScope): 
 }
 
 /** The instructions of some functions, and of all that they contain or mention. */
-export function nodesReachedFrom(start: readonly Code[], scope: AnalysisScope): Node[] {
+export function nodesReachedFrom(start: readonly ProjectFunction[], scope: AnalysisScope): Node[] {
   const reached = new Map(start.map(({ fn, module }) => [fn, module]));
   for (const [fn, module] of reached) {
     const methods = instructionsOf([fn], 'call').flatMap((call) => importedMethodsOf(call, module, scope));
-    const mentioned = [...functionsNamed(fn.names, module, scope), ...methods];
+    const mentioned = [...declaredFunctions(fn.names, module, scope), ...methods];
     for (const inner of module.functions) if (inner.parent === fn) reached.set(inner, module);
     for (const other of mentioned) reached.set(other.fn, other.module);
   }

@@ -3,7 +3,7 @@ import { wordOf } from '../../domain/named-tests.js';
 import { errorAskedFor, looksLikeClassifier } from '../../name-guesses/errors.js';
 import { loggingNamedBy } from '../../name-guesses/logging.js';
 import { recoveryNamedBy } from '../../name-guesses/recovery.js';
-import { isErrorPath, isFunction, constantTextOf, type Term, type Value } from '../../domain/values.js';
+import { isErrorPath, isCallable, constantTextOf, type Term, type Value } from '../../domain/values.js';
 import { isOnRequest } from '../entry-points/invoke.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 
@@ -35,14 +35,14 @@ const isText = (value: Value | undefined): boolean =>
   (value?.kind === 'term' && (value.op === 'template' || value.op === '+'));
 
 /** Whether a call such as `statsClient.incr('failed')` only records a failure. */
-export function onlyRecords(
+export function recordsFailure(
   interpreter: Interpreter,
   callee: Term,
   call: Invocation,
   path: readonly string[],
 ): boolean {
   const { state, args, code, isNew } = call;
-  if (state.errors.length === 0 || isNew || args.some(isFunction) || interpreter.models.isSurfacing(path)) {
+  if (state.errors.length === 0 || isNew || args.some(isCallable) || interpreter.models.isSurfacing(path)) {
     return false;
   }
   // A route's `ctx.error('text')` may be its response.

@@ -19,7 +19,7 @@ import {
   nodesOf,
   References,
   RESULT,
-  type Flow,
+  type NextHolders,
   type Holder,
   type Node,
 } from '../../project/references.js';
@@ -46,8 +46,8 @@ const CHAINING = /^(?:on|once|off)$|Listeners?$/;
 const MAX_LIBRARY_DEPTH = 4;
 
 /** Following a use of a value ends in one of two ways: the use is harmless, or the value may be observed. */
-const HARMLESS: Flow = [];
-const OBSERVED: Flow = undefined;
+const HARMLESS: NextHolders = [];
+const OBSERVED: NextHolders = undefined;
 
 const isArgumentOf = ({ code, sources }: Node, value: Node): boolean =>
   code.op === 'call' && code.args.some((arg) => sources.get(arg.value) === value);
@@ -121,7 +121,7 @@ export class Observers {
   }
 
   /** Follows what is computed from written data, until it is logged. */
-  readonly #followData = (user: Node, { node, keys }: Holder): Flow => {
+  readonly #followData = (user: Node, { node, keys }: Holder): NextHolders => {
     const { code } = user;
     // A store counts as a use only if the data is its key.
     if (this.#isLogger(user) || (code.op === 'store' && user.sources.get(code.key) !== node)) return HARMLESS;
@@ -166,7 +166,7 @@ export class Observers {
   }
 
   /** Follows one use of an emitter, in search of a listener that may do more than log. */
-  #followEmitter(user: Node, holder: Holder, emitter: Node, isEvent: (name: string) => boolean): Flow {
+  #followEmitter(user: Node, holder: Holder, emitter: Node, isEvent: (name: string) => boolean): NextHolders {
     const { code } = user;
     switch (code.op) {
       case 'store':
@@ -188,7 +188,7 @@ export class Observers {
     user: Node,
     { node, keys }: Holder,
     isEvent: (name: string) => boolean,
-  ): Flow {
+  ): NextHolders {
     // Neither the constructor of the base class nor a logger is taken to add a listener.
     if (code.form === 'super' || this.#isLogger(user)) return HARMLESS;
     const method = constantKeyOf(code.callee);

@@ -10,7 +10,7 @@
 import { cachedIn, oncePer } from '../../../support/memoize.js';
 import { looksLikeFactory, looksLikeProducer } from '../../name-guesses/clients.js';
 import { looksLikeRecovery, looksLikeRenewal } from '../../name-guesses/recovery.js';
-import { contains, type Site } from '../../domain/sites.js';
+import { encloses, type Site } from '../../domain/sites.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
 import type { Call, Decorator, IrModule, Item, Location } from '../../ir/instructions.js';
 import { calleeNameOf, instructionsOf, isUnused } from '../../ir/uses.js';
@@ -26,7 +26,12 @@ import type { AnalysisScope } from '../../selection/scope.js';
 import { onlyValueOf } from '../collections/batches.js';
 import type { Interpreter } from '../interpreter.js';
 import { eventAtPath, eventInArgument, matchesPattern, type EventName } from './event-names.js';
-import { functionsNamed, isEndOfStream, nodesReachedFrom, type Code } from './mentioned-code.js';
+import {
+  declaredFunctions,
+  isEndOfStream,
+  nodesReachedFrom,
+  type ProjectFunction,
+} from './mentioned-code.js';
 import { LISTENING } from './observers.js';
 import { isExit } from './reached-code.js';
 
@@ -71,7 +76,7 @@ interface Listener {
   /** What adds it: a call such as `on()`, `subscribe()`, `@OnEvent()` or `@OnQueueFailed()`. */
   readonly kind: 'call' | 'subscriber' | 'decorator' | 'queue-decorator';
   readonly event: EventName;
-  readonly functions: readonly Code[];
+  readonly functions: readonly ProjectFunction[];
   /** It counts as a recovery, whatever its functions do. */
   readonly isAssumedToRecover?: boolean;
 }
@@ -92,9 +97,9 @@ const hasWaitingCaller = (name: string, { file }: IrModule, { root, parser }: An
  * none of its code is found.
  */
 function waiterOf(call: Call, module: IrModule, scope: AnalysisScope): ListenerCode {
-  const fn = module.functions.findLast(({ at }) => contains(at, call.at)) ?? module.main;
-  const chain = instructionsOf([fn], 'call').findLast(({ at }) => contains(at, call.at)) ?? call;
-  const waiters = fn.depth > 0 ? [fn] : module.functions.filter(({ at }) => contains(chain.at, at));
+  const fn = module.functions.findLast(({ at }) => encloses(at, call.at)) ?? module.main;
+  const chain = instructionsOf([fn], 'call').findLast(({ at }) => encloses(at, call.at)) ?? call;
+  const waiters = fn.depth > 0 ? [fn] : module.functions.filter(({ at }) => encloses(chain.at, at));
   const functions = waiters.map((waiter) => ({ module, fn: waiter }));
 
   const nodes = nodesReachedFrom(functions, scope);
@@ -106,11 +111,11 @@ function waiterOf(call: Call, module: IrModule, scope: AnalysisScope): ListenerC
 
 /** The listener in an argument. It may be written as `() => …`, `restart` or `this.stop.bind(this)`. */
 function listenerIn({ at }: Item, module: IrModule, scope: AnalysisScope): ListenerCode {
-  const inline = module.functions.flatMap((fn) => (contains(at, fn.at) ? { module, fn } : []));
+  const inline = module.functions.flatMap((fn) => (encloses(at, fn.at) ? { module, fn } : []));
   if (inline.length > 0) return { functions: inline };
   const text = readSource(module.file)?.slice(at.start, at.end);
   const names = new Set(text?.match(/[\w$#]+/g));
-  const functions = functionsNamed(names, module, scope);
+  const functions = declaredFunctions(names, module, scope);
   return { functions, isAssumedToRecover: functions.length === 0 && [...names].some(isRecoveringName) };
 }
 
@@ -121,10 +126,10 @@ function subscriberOf(call: Call, module: IrModule, scope: AnalysisScope): Liste
   const operators = instructionsOf(module.functions, 'call')
     .filter((other) => calleeNameOf(other) === 'pipe' && other.at.start === call.at.start)
     .flatMap(({ args }) => args)
-    .flatMap(({ at }) => module.functions.filter((fn) => contains(at, fn.at)))
+    .flatMap(({ at }) => module.functions.filter((fn) => encloses(at, fn.at)))
     .map((fn) => ({ module, fn }));
   const endings = given.functions.filter(isEndOfStream);
-  const functions = given.functions.filter(({ fn }) => !endings.some((end) => contains(end.fn.at, fn.at)));
+  const functions = given.functions.filter(({ fn }) => !endings.some((end) => encloses(end.fn.at, fn.at)));
   return { ...given, functions: [...operators, ...functions] };
 }
 
@@ -146,7 +151,11 @@ function listenersAddedBy(call: Call, module: IrModule, scope: AnalysisScope): L
   return [{ kind: 'call', event, ...listenerIn(second, module, scope) }];
 }
 
-function listenersDeclaredBy(decorator: Decorator, method: Code, scope: AnalysisScope): Listener[] {
+function listenersDeclaredBy(
+  decorator: Decorator,
+  method: ProjectFunction,
+  scope: AnalysisScope,
+): Listener[] {
   const { name = '', texts, argumentPaths } = decorator;
   if (!/^On\w*(?:Event|Failed)$/.test(name)) return [];
   const functions = [method];

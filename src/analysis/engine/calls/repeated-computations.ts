@@ -2,7 +2,7 @@
 import { oncePer } from '../../../support/memoize.js';
 import { addTo } from '../../../support/multimap.js';
 import { has, Status } from '../../domain/errors.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
@@ -19,7 +19,7 @@ export const codeOf = oncePer((fn: IrFunction, { project }: Interpreter): string
   if (!module) return `${fn.at.file}:${fn.at.start}`;
   // Positions are removed from the printed IR, since they differ between the copies.
   const bodies = module.functions
-    .filter(({ at }) => contains(fn.at, at))
+    .filter(({ at }) => encloses(fn.at, at))
     .map((inner) => printFunction(inner, module).replace(/@\d+|line \d+$|^ +\d+|\^/gm, ''));
   return [...fn.names, ...bodies].join();
 });

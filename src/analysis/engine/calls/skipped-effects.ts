@@ -13,9 +13,9 @@ import {
   type HeapObject,
 } from '../../domain/heap.js';
 import { capturedCells, isKeptInJoin, reachable } from '../../domain/reachability.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { isFunction, type Closure, type Value } from '../../domain/values.js';
+import { isCallable, type Closure, type Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { nodesOf } from '../../project/references.js';
@@ -39,7 +39,7 @@ interface Writes {
 }
 
 const writesOf = oncePer((fn: IrFunction, module: IrModule | undefined): Writes => {
-  const isInside = (writer: { readonly fn: IrFunction }): boolean => contains(fn.at, writer.fn.at);
+  const isInside = (writer: { readonly fn: IrFunction }): boolean => encloses(fn.at, writer.fn.at);
   // The variables with a store such as `config[key] = …`. A key that is a number is a register.
   const owners = (module ? nodesOf(fn, module) : []).flatMap(({ code, sources }) => {
     const owner = code.op === 'store' && typeof code.key === 'number' ? sources.get(code.object) : undefined;
@@ -131,7 +131,7 @@ export function callbacksIn(state: State, value: Value, depth = 3): Value[] {
   const object = value.kind === 'object' && depth > 0 ? state.heap.get(value) : undefined;
   if (!object || object.prototype || (object.kind !== 'record' && object.kind !== 'list')) return [];
   return contentsOf(object).flatMap((part) =>
-    isFunction(part) ? part : callbacksIn(state, part, depth - 1),
+    isCallable(part) ? part : callbacksIn(state, part, depth - 1),
   );
 }
 

@@ -3,7 +3,7 @@
  * the caller gets the error of the send as if there were no `withSpan`.
  */
 import type { Outcome, State } from '../../domain/state.js';
-import { isFunction, libraryNameOf, type Value } from '../../domain/values.js';
+import { isCallable, libraryNameOf, type Value } from '../../domain/values.js';
 import type { Call } from '../../ir/instructions.js';
 import { instructionsOf, isCallersOutcome } from '../../ir/uses.js';
 import { looksLikeProducer } from '../../name-guesses/clients.js';
@@ -55,7 +55,7 @@ export function isTransparent(
   isTracer: boolean,
 ): boolean {
   const { state, args, code, frame, isNew } = call;
-  const [callback, other] = args.filter(isFunction);
+  const [callback, other] = args.filter(isCallable);
   // The call must get exactly one callback, which may perform an operation. A `new` never qualifies.
   if (!callback || other || !isRelevant(interpreter, callback) || !code || !frame || isNew) return false;
 
@@ -92,7 +92,7 @@ export function callThrough(
   isTracer: boolean,
 ): Outcome[] {
   const { state, args, site, code } = call;
-  const callback = args.find(isFunction) ?? interpreter.values.undefined;
+  const callback = args.find(isCallable) ?? interpreter.values.undefined;
   if (!isTracer) {
     const others = args.filter((arg) => arg !== callback);
     escape(interpreter, state, others, site);

@@ -2,7 +2,7 @@
 import { DoubtReason } from '../../domain/doubts.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
-import { isFunction, libraryNameOf, union, type Shape, type Value } from '../../domain/values.js';
+import { isCallable, libraryNameOf, union, type Shape, type Value } from '../../domain/values.js';
 import { doubt } from '../errors/error-flow.js';
 import { innerCall, type Interpreter, type Invocation, type Registration } from '../interpreter.js';
 import { awaitValue } from '../promises.js';
@@ -69,7 +69,7 @@ export function runCallbacks(
   for (const arg of union(call.args, [...registrations.keys()])) {
     const registration = registrations.get(arg);
     const runsNow =
-      isFunction(arg) && (mayReactToError || (hasTransactionOrError && isRelevant(interpreter, arg)));
+      isCallable(arg) && (mayReactToError || (hasTransactionOrError && isRelevant(interpreter, arg)));
     if (!runsNow) forgetWrites(interpreter, state, arg);
     for (const callback of callbacksIn(state, arg)) forgetWrites(interpreter, state, callback);
 

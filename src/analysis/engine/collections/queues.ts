@@ -27,7 +27,7 @@ import {
   type Value,
 } from '../../domain/values.js';
 import type { IrFunction, IrModule, Location, Variable } from '../../ir/instructions.js';
-import { changesIn, outermostCallersOf, type Change } from '../../ir/changes.js';
+import { changesIn, outermostCallersOf, type VariableChange } from '../../ir/changes.js';
 import { isModelCode } from '../../project/project.js';
 import { invalidate, errorsWhere, isInHandler, mark } from '../errors/error-flow.js';
 import type { Interpreter, Position } from '../interpreter.js';
@@ -132,7 +132,12 @@ interface Target {
  * The entry points that can make a change while `fn` waits. Each is nested in the function that declares the
  * variable (for a field, in the top level). A constructor does not count, nor `fn`'s only entry point.
  */
-function otherEntryPoints(module: IrModule, change: Change, fn: IrFunction, { key }: Target): IrFunction[] {
+function otherEntryPoints(
+  module: IrModule,
+  change: VariableChange,
+  fn: IrFunction,
+  { key }: Target,
+): IrFunction[] {
   const waiting = outermostCallersOf(fn, module);
   const depth = typeof key === 'string' ? 0 : key.depth;
   return outermostCallersOf(change.fn, module).filter(

@@ -7,7 +7,7 @@ import { MAX_ACTIVATIONS } from '../../coverage-limits.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { contentsOf } from '../../domain/heap.js';
 import { capturedCells, reachable } from '../../domain/reachability.js';
-import { contains, Site } from '../../domain/sites.js';
+import { encloses, Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
@@ -371,7 +371,7 @@ export class EntryPoints {
     if (object?.kind !== 'record' || object.prototype || object.isOpen) {
       return;
     }
-    const body = this.module.functions.filter(({ at }) => contains(method.at, at));
+    const body = this.module.functions.filter(({ at }) => encloses(method.at, at));
     if (instructionsOf(body, 'read').some(({ variable }) => variable.name === 'this')) {
       this.interpreter.shared.set(receiver, { ...object, isOpen: true });
     }

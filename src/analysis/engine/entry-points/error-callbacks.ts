@@ -8,9 +8,9 @@
  */
 import { oncePer } from '../../../support/memoize.js';
 import { capturedCells, reachable } from '../../domain/reachability.js';
-import { contains, type Site } from '../../domain/sites.js';
+import { encloses, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { isFunction, libraryNameOf, type Value } from '../../domain/values.js';
+import { isCallable, libraryNameOf, type Value } from '../../domain/values.js';
 import type { IrModule, Location } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
 import type { Interpreter } from '../interpreter.js';
@@ -24,7 +24,7 @@ const calledOnErrors = oncePer(({ functions }: IrModule): ReadonlySet<string> =>
     ...catchArguments,
   ];
   const isInHandler = ({ at }: { readonly at: Location }): boolean =>
-    handlers.some((handler) => contains(handler.at, at));
+    handlers.some((handler) => encloses(handler.at, at));
   // In `.catch(this.onError)`, the read of `onError` ends where the argument does.
   const isPassed = ({ at }: { readonly at: Location }): boolean =>
     catchArguments.some((argument) => argument.at.end === at.end);
@@ -83,7 +83,7 @@ export function placeOfErrorCallback(
   if (supplied?.kind === 'closure') return supplied.fn.at;
 
   const isLogger = (callback: Value): boolean =>
-    !isFunction(callback) && interpreter.models.isLogger([], libraryNameOf(callback));
+    !isCallable(callback) && interpreter.models.isLogger([], libraryNameOf(callback));
   // `console.error` and an imported function have no code in this file, so the call is reported instead.
   return callbacks.some((callback) => isLogger(callback) || interpreter.isLazy(callback))
     ? call.at

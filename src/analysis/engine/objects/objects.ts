@@ -2,7 +2,7 @@
 import { sideTable } from '../../../support/side-table.js';
 import { Status } from '../../domain/errors.js';
 import { emptied, heapObject, withField, type HeapObject } from '../../domain/heap.js';
-import { contains, type Site } from '../../domain/sites.js';
+import { encloses, type Site } from '../../domain/sites.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
 import {
   isErrorPath,
@@ -34,7 +34,7 @@ import { readByError, rowsFor, selectsAny } from '../tables/look-ups.js';
 import type { Interpreter, Position } from '../interpreter.js';
 import { spreadWith } from './object-literals.js';
 import { overrideFields, overrideOf } from './overrides.js';
-import { mayThrow, overridesOfPlaceholder } from './placeholders.js';
+import { overrideThrows, overridesOfPlaceholder } from './placeholders.js';
 import { noteRemoval } from '../collections/queues.js';
 import { noteSharedAssignment } from '../self-clearing-promises.js';
 import { memberShape } from './shapes.js';
@@ -189,7 +189,7 @@ function methodAround(state: State, address: Value, fn: IrFunction): Value | und
   for (let object = state.get(address); object; object = object.prototype && state.get(object.prototype)) {
     for (const value of object.fields.values()) {
       const isMethod = value.kind === 'closure' && value.fn.kind !== 'constructor';
-      if (isMethod && contains(value.fn.at, fn.at)) return value;
+      if (isMethod && encloses(value.fn.at, fn.at)) return value;
     }
   }
   return undefined;
@@ -378,7 +378,7 @@ function loadPlaceholder(
   if (overrides.length === 0) return undefined;
 
   const unknownMethod = values.field(address, name);
-  if (!overrides.some((override) => mayThrow(override, project))) return unknownMethod;
+  if (!overrides.some((override) => overrideThrows(override, project))) return unknownMethod;
   // The override may return or throw. The placeholder, which always throws, stands in for the second case.
   return [returning(state.fork(), unknownMethod), returning(state, method)];
 }

@@ -1,11 +1,11 @@
 /* Recognises a method that stands for an abstract one, as `read() { throw new Error('Override'); }` does. */
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
 import type { Block, IrFunction } from '../../ir/instructions.js';
 import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
 import { nodesOf, References, type Node } from '../../project/references.js';
 import type { Project } from '../../selection/project.js';
-import { functionsNamed, type Code } from '../calls/mentioned-code.js';
+import { declaredFunctions, type ProjectFunction } from '../calls/mentioned-code.js';
 
 /** Whether a function does nothing but throw a new error. `onError(error) { throw error; }` really runs. */
 const onlyThrows = (fn: IrFunction): boolean =>
@@ -27,14 +27,14 @@ function hasExactClass(object: Value, project: Project): boolean {
 }
 
 /** The prototype of the innermost class around a function. */
-function classOf({ fn, module }: Code): Node | undefined {
+function classOf({ fn, module }: ProjectFunction): Node | undefined {
   return module.functions
     .flatMap((outer) => nodesOf(outer, module))
-    .findLast(({ code }) => code.op === 'object' && code.types && contains(code.at, fn.at));
+    .findLast(({ code }) => code.op === 'object' && code.types && encloses(code.at, fn.at));
 }
 
 /** Whether the class of `override` may inherit `method`. A base class from another file is not looked up. */
-function mayInherit(override: Code, method: IrFunction, project: Project): boolean {
+function mayInherit(override: ProjectFunction, method: IrFunction, project: Project): boolean {
   const references = new References(project, false); // `false`: within one file
   const visited = new Set<Node>();
   for (let subclass = classOf(override); subclass?.code.op === 'object' && !visited.has(subclass);) {
@@ -47,13 +47,17 @@ function mayInherit(override: Code, method: IrFunction, project: Project): boole
     if (base?.code.op === 'import' || base?.code.op === 'global') return false;
     if (base?.code.op !== 'closure') return true;
     subclass = classOf({ fn: base.code.fn, module: base.module });
-    if (subclass?.code.op !== 'object' || contains(subclass.code.at, method.at)) return true;
+    if (subclass?.code.op !== 'object' || encloses(subclass.code.at, method.at)) return true;
   }
   return false;
 }
 
 /** The overrides that may run in the place of an object's method, if that method only throws. */
-export function overridesOfPlaceholder(method: IrFunction, object: Value, project: Project): Code[] {
+export function overridesOfPlaceholder(
+  method: IrFunction,
+  object: Value,
+  project: Project,
+): ProjectFunction[] {
   const { name, at } = method;
   if (name === undefined || !onlyThrows(method) || hasExactClass(object, project)) return [];
   return project
@@ -80,7 +84,7 @@ function hasUncaughtThrow({ blocks }: IrFunction): boolean {
 }
 
 /** Whether an override throws, by itself or in a helper such as `validate(event)` or `this.check(event)`. */
-export function mayThrow(override: Code, { options }: Project): boolean {
+export function overrideThrows(override: ProjectFunction, { options }: Project): boolean {
   const reached = new Map([[override.fn, override.module]]);
   for (const [fn, module] of reached) {
     if (hasUncaughtThrow(fn)) return true;
@@ -90,7 +94,7 @@ export function mayThrow(override: Code, { options }: Project): boolean {
       .filter(({ path }) => path.length === 1 || (path.length === 2 && path[0] === 'this'))
       .map(calleeNameOf);
     // A helper that only throws may be a placeholder itself.
-    const helpers = functionsNamed(new Set(names), module, options).filter(
+    const helpers = declaredFunctions(new Set(names), module, options).filter(
       (helper) => !onlyThrows(helper.fn),
     );
     for (const helper of helpers) reached.set(helper.fn, helper.module);

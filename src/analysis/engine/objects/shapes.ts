@@ -65,7 +65,7 @@ export function memberShape(
     case 'list':
       return name === 'length' || name === 'size' ? undefined : shape.item();
     case 'library':
-      return { is: 'library', name: memberName(shape.name, name) };
+      return { is: 'library', name: libraryMemberName(shape.name, name) };
     case 'client': {
       const member = interpreter.host.member(
         new State(interpreter.shared),
@@ -83,7 +83,7 @@ export function memberShape(
  * The name of a library's member. A package's default export has the package's own name, and long chains are
  * cut off.
  */
-export function memberName(owner: string, name: string): string {
+export function libraryMemberName(owner: string, name: string): string {
   // The name of a package itself ends in a colon, as in `pg:`.
   if (owner.endsWith(':')) return name === 'default' ? owner : owner + name;
   if (owner === 'globalThis' || owner === 'global') return name;
@@ -149,7 +149,7 @@ function importedType(
   if (target.kind === 'package') {
     return interpreter.host.importModule(specifier, module.file)
       ? undefined
-      : { is: 'library', name: `${path.reduce(memberName, `${target.name}:`)}()` };
+      : { is: 'library', name: `${path.reduce(libraryMemberName, `${target.name}:`)}()` };
   }
   return target.kind === 'file' ? typeFromFile(interpreter, module, specifier, target.file, path) : undefined;
 }

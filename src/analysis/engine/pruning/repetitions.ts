@@ -5,7 +5,7 @@ import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isModelCode } from '../../project/project.js';
 import type { Interpreter } from '../interpreter.js';
-import { isConstant, outlinesOf, SeenTraits, type Locals } from './traits.js';
+import { outlinesConstant, outlinesOf, SeenTraits, type Locals } from './traits.js';
 
 /** How the previous iteration has ended, if with an error of the client or with a commit. */
 function previousEndOf({ errors, sessions }: State): 'failure' | 'commit' | undefined {
@@ -14,7 +14,7 @@ function previousEndOf({ errors, sessions }: State): 'failure' | 'commit' | unde
 }
 
 /** One execution of a loop, or the recursive calls that one activation makes at one site. */
-export class Repetition {
+export class LoopRun {
   readonly #seen = new SeenTraits();
   /** The states of the cheap iterations. Their traits are computed only if they are needed. */
   readonly #early: [State, Locals][] = [];
@@ -42,7 +42,7 @@ export class Repetition {
    */
   #exploresFailures(state: State, outlines: readonly string[]): boolean {
     const firstConstants = this.#firstConstants;
-    this.#firstConstants ??= outlines.filter(isConstant);
+    this.#firstConstants ??= outlines.filter(outlinesConstant);
     const isFirstIteration = !firstConstants || (state.isEnteringLoop && state.errors.length === 0);
     if (isFirstIteration) return true;
 

@@ -70,7 +70,7 @@ const isFlag = (outline: string): boolean => !outline.endsWith(':0') && !outline
 const isLocal = (outline: string): boolean => outline.startsWith('r');
 
 /** Matches `r3:0` and `r3:=17`, where 17 is the id of a constant. */
-export const isConstant = (outline: string): boolean => /:(?:0|=\d+)$/.test(outline);
+export const outlinesConstant = (outline: string): boolean => /:(?:0|=\d+)$/.test(outline);
 
 const typestateOf = ({ producer, phase, isClosed, setup = 'initialised', isEscaped }: Session): string =>
   `${outlineOf(producer)} ${isClosed || phase} ${setup} ${isEscaped}`;

@@ -8,7 +8,7 @@
 import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
-import { isFunction, libraryNameOf, type Value } from '../../domain/values.js';
+import { isCallable, libraryNameOf, type Value } from '../../domain/values.js';
 import { instructionsOf } from '../../ir/uses.js';
 import { outerCall, type Interpreter } from '../interpreter.js';
 import { awaitValue } from '../promises.js';
@@ -65,7 +65,7 @@ export function hooksIn(interpreter: Interpreter, state: State, options: Value):
   return [...BEFORE_HANDLER, ...AT_END].flatMap((name) => {
     const field = state.get(options)?.fields.get(name);
     return [...reachable(interpreter.values, state, field ? [field] : [], 'data')]
-      .filter((value) => isFunction(value) || value.kind === 'term')
+      .filter((value) => isCallable(value) || value.kind === 'term')
       .map((value) => ({ name, value, isBefore: BEFORE_HANDLER.includes(name) }));
   });
 }

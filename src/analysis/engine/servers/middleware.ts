@@ -7,7 +7,7 @@ import { cell } from '../../domain/heap.js';
 import { looksLikeLockHandover } from '../../name-guesses/locks.js';
 import { Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
-import { isFunction, libraryNameOf, isNullish, type Value } from '../../domain/values.js';
+import { isCallable, libraryNameOf, isNullish, type Value } from '../../domain/values.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { isOtherScope, layersAround, type Layer } from './applications.js';
 import { addedHooksOf, isPromiseHook, stateAfterHook, type Hook } from './hooks.js';
@@ -23,14 +23,14 @@ import { runState } from '../run-state.js';
 function resolveMiddleware(interpreter: Interpreter, state: State, value: Value): Value {
   const imported = interpreter.force(state, value);
   const inner = interpreter.force(state, unwrap(interpreter, imported));
-  if (isFunction(inner)) return inner;
+  if (isCallable(inner)) return inner;
   if (value.kind !== 'term' || value.op !== 'call' || !value.args[0]) return imported;
   const factory = resolveMiddleware(interpreter, state, value.args[0]);
   // A term with a site only wraps the call (see `callUnknown`), so `factory` is already that call's result.
   if (value.site) return factory;
   const made =
     factory.kind === 'closure'
-      ? interpreter.probe(factory, undefined).find((outcome) => isFunction(outcome.value))
+      ? interpreter.probe(factory, undefined).find((outcome) => isCallable(outcome.value))
       : undefined;
   if (made) publish(interpreter, made.state, [made.value]);
   return made?.value ?? value;
@@ -93,7 +93,7 @@ function stateAtNext(interpreter: Interpreter, middleware: Value, site: Site): S
   const state = new State(interpreter.shared);
   const isNonBlocking = (value: Value): boolean =>
     interpreter.models.isNonBlockingMiddleware(libraryNameOf(value) ?? '');
-  if (isNonBlocking(middleware) && !isFunction(unwrap(interpreter, middleware))) return state;
+  if (isNonBlocking(middleware) && !isCallable(unwrap(interpreter, middleware))) return state;
   const callee = resolverOf(interpreter)(middleware);
   if (!wrappersIn(interpreter, interpreter.force(state, middleware)).every(isNonBlocking)) return undefined;
   // A router serves other routes, and an error handler only failed requests, so neither holds this one back.

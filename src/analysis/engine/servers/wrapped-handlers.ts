@@ -3,7 +3,7 @@
  * `createMiddleware(guard)`. If a server gets its result, the wrapper is assumed to call the function.
  */
 import type { State } from '../../domain/state.js';
-import { isFunction, libraryNameOf, untyped, type Value } from '../../domain/values.js';
+import { isCallable, libraryNameOf, untyped, type Value } from '../../domain/values.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
 import { publish } from '../shared-state.js';
 import { runState } from '../run-state.js';
@@ -28,7 +28,7 @@ export function noteWrapper(
   // A method of an object, such as `body('id').custom(check)`, takes a callback for its own purposes.
   if (!RESULT_OF_EXPORT.test(libraryNameOf(result) ?? '')) return;
   if (TAKES_OPTIONS.test(libraryNameOf(result) ?? '')) return;
-  if (!isFunction(inner) && !interpreter.isLazy(inner) && !wrapped(interpreter).has(inner)) return;
+  if (!isCallable(inner) && !interpreter.isLazy(inner) && !wrapped(interpreter).has(inner)) return;
   // A wrapper must not come to contain itself, or `wrappersIn` would not end.
   if (!wrappersIn(interpreter, inner).includes(result)) wrapped(interpreter).set(result, inner);
   if (interpreter.isValuesOnly) publish(interpreter, state, [inner]);

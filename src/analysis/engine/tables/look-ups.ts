@@ -16,7 +16,7 @@ import { asErrorClass } from '../calls/results.js';
 import { noteRows } from './tables.js';
 import { appendTo } from '../../../support/multimap.js';
 
-export interface Row {
+export interface LookUpRow {
   /** Whether the error selects this row. */
   readonly test: Value;
   readonly value: Value;
@@ -37,7 +37,7 @@ export function isErrorKey(key: Value): boolean {
 }
 
 /** Whether a key, converted to a string, is `name`. */
-export function isNamed(interpreter: Interpreter, key: Value, name: string): Value {
+export function keyEquals(interpreter: Interpreter, key: Value, name: string): Value {
   const { values } = interpreter;
   // In `TABLE[String(error.code)]`, the subject is `error.code`. `args[0]` is the receiver of the built-in.
   const subject = key.kind === 'term' && nameIn(key, 'built-in') === 'String' ? key.args[1] : key;
@@ -87,12 +87,13 @@ function propertiesOf(
   return table.isOpen && !hasSpread ? undefined : properties;
 }
 
-function rowsOf(interpreter: Interpreter, state: State, address: Value, key: Value): Row[] | undefined {
+function rowsOf(interpreter: Interpreter, state: State, address: Value, key: Value): LookUpRow[] | undefined {
   const table = state.get(address);
   if (table?.kind !== 'map') {
     const properties = propertiesOf(interpreter, state, address);
     return (
-      properties && [...properties].map(([name, value]) => ({ test: isNamed(interpreter, key, name), value }))
+      properties &&
+      [...properties].map(([name, value]) => ({ test: keyEquals(interpreter, key, name), value }))
     );
   }
   const rows = [...table.fields].flatMap(([name, value]) => {
@@ -113,7 +114,7 @@ export function rowsFor(
   address: Value,
   key: Value,
   site: Site,
-): Row[] | undefined {
+): LookUpRow[] | undefined {
   const table = isErrorKey(key) ? state.get(address) : undefined;
   if (!table) return undefined;
   if (
@@ -126,7 +127,7 @@ export function rowsFor(
 }
 
 /** Whether the error selects one of the rows. */
-export function selectsAny(interpreter: Interpreter, rows: readonly Row[]): Value {
+export function selectsAny(interpreter: Interpreter, rows: readonly LookUpRow[]): Value {
   const tests = rows.map(({ test }) => test);
   return tests.length > 1
     ? interpreter.values.term('any', tests)
@@ -153,11 +154,11 @@ export function noteChoice(state: State, taint: number, site: Site, side?: boole
 export function lookUpByError(
   interpreter: Interpreter,
   state: State,
-  rows: readonly Row[],
+  rows: readonly LookUpRow[],
   site: Site,
   absent: Value = interpreter.values.undefined,
 ): Outcome[] {
-  const byValue = new Map<Value, Row[]>();
+  const byValue = new Map<Value, LookUpRow[]>();
   let taint = 0;
   for (const row of rows) {
     appendTo(byValue, row.value, row);

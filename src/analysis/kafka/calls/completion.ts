@@ -4,7 +4,7 @@ import { profileOf, typeOf, type CallStyle } from '../../../clients/index.js';
 import { DoubtReason } from '../../domain/doubts.js';
 import { has, Status } from '../../domain/errors.js';
 import type { Outcome } from '../../domain/state.js';
-import { isFunction, type Value } from '../../domain/values.js';
+import { isCallable, type Value } from '../../domain/values.js';
 import { doubt, errorsWhere, onCatch } from '../../engine/errors/error-flow.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { pathOfTerm } from '../../engine/calls/calls.js';
@@ -31,10 +31,10 @@ export function callbackOf({ client, method, invocation: { args } }: ClientCall)
   const last = args.at(-1);
   // A port of the Java API may take callbacks, as in `producer.commitTransaction(done);`.
   if (profileOf(client).isJavaPort && method.operation !== 'send') {
-    return isFunction(last) || looksLikeCallback(pathOfTerm(last).join()) ? last : undefined;
+    return isCallable(last) || looksLikeCallback(pathOfTerm(last).join()) ? last : undefined;
   }
   if (method.style === 'sync' || method.style === 'promise' || !last) return undefined;
-  return isFunction(last) || mayBeCallback(last, method, args.length) ? last : undefined;
+  return isCallable(last) || mayBeCallback(last, method, args.length) ? last : undefined;
 }
 
 /** How a call completes. */
@@ -57,9 +57,9 @@ export function styleOf(interpreter: Interpreter, event: ClientCall): CallStyle 
  * there, so that the consequences are not reported too.
  */
 export function hasIgnoredCallback({ client, method, invocation: { args } }: ClientCall): boolean {
-  if (method.style === 'promise' && args.some(isFunction) && !profileOf(client).isJavaPort) return true;
+  if (method.style === 'promise' && args.some(isCallable) && !profileOf(client).isJavaPort) return true;
   // The callback stands where the client expects options.
-  return method.takes?.[0]?.is === 'options' && isFunction(args[0]);
+  return method.takes?.[0]?.is === 'options' && isCallable(args[0]);
 }
 
 /** The value that a call returns if it succeeds. */

@@ -4,7 +4,7 @@ import { newError, Status } from '../../domain/errors.js';
 import { heapObject, withField } from '../../domain/heap.js';
 import { newSession } from '../../domain/sessions.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
-import { isFunction, constantTextOf, type Value } from '../../domain/values.js';
+import { isCallable, constantTextOf, type Value } from '../../domain/values.js';
 import { variantTable, type VariantTable } from '../../domain/variants.js';
 import { mark, onCatch } from '../../engine/errors/error-flow.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
@@ -26,7 +26,7 @@ export function listenerOf(event: ClientCall, name: string): Value | undefined {
   const [first, listener] = event.invocation.args;
   const isProducer = profileOf(event.client).hasProducerEvents && kindOf(event.receiver) === 'producer';
   if (!isProducer || !isListening(event)) return undefined;
-  return constantTextOf(first) === name && isFunction(listener) ? listener : undefined;
+  return constantTextOf(first) === name && isCallable(listener) ? listener : undefined;
 }
 
 /**
@@ -158,7 +158,7 @@ export function registerHandlers(interpreter: Interpreter, event: ClientCall): v
   const [first, second] = args;
   if (method.handlers && first) {
     registerConsumerHandlers(interpreter, event, first);
-  } else if (method.passes && isFunction(first)) {
+  } else if (method.passes && isCallable(first)) {
     interpreter.expose(state, first, {
       kind: 'callback',
       site,
@@ -167,7 +167,7 @@ export function registerHandlers(interpreter: Interpreter, event: ClientCall): v
   } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent) {
     // `consumer.on('data', (record) => …)`
     interpreter.expose(state, second, { kind: 'listener', site, shapes: [RECORD] });
-  } else if (method.record === 'counted' && args.length === 1 && isFunction(first)) {
+  } else if (method.record === 'counted' && args.length === 1 && isCallable(first)) {
     // `consumer.consume((error, record) => …)`
     interpreter.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
   } else if (isListening(event) && second) {

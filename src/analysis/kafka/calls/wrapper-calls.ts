@@ -1,7 +1,7 @@
 /* Runs a function that the settings declare to begin a transaction, or to pass on a client's value. */
 import { profileOf } from '../../../clients/index.js';
 import type { Outcome } from '../../domain/state.js';
-import { fieldNameOf, isFunction, shapeOf, type Shape, type Term, type Value } from '../../domain/values.js';
+import { fieldNameOf, isCallable, shapeOf, type Shape, type Term, type Value } from '../../domain/values.js';
 import { callUnknown } from '../../engine/calls/unknown-calls.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import { awaitedShape } from '../../engine/objects/shapes.js';
@@ -21,7 +21,7 @@ function onlyProducerOf(owner: Value): string | undefined {
 
 /** In `withTransaction(callback)`, the callback becomes an entry point. The rest is an unknown call. */
 function passToCallback(interpreter: Interpreter, given: Shape, call: Invocation): Outcome[] {
-  const callback = call.args.find(isFunction);
+  const callback = call.args.find(isCallable);
   if (callback) interpreter.expose(call.state, callback, { kind: 'callback', shapes: [given] });
   const wrapper = interpreter.values.term('unknown', [], { name: 'wrapper' });
   const args = call.args.filter((arg) => arg !== callback);

@@ -2,7 +2,7 @@
 import { profileOf } from '../../../clients/index.js';
 import { DoubtReason, withDoubt } from '../../domain/doubts.js';
 import { joinChoices, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { errorNamedIn, type NamedError } from '../../domain/named-tests.js';
+import { errorNamedIn, type TestedError } from '../../domain/named-tests.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Term } from '../../domain/values.js';
@@ -75,7 +75,7 @@ export class ErrorTests {
    * The error that a test seems to ask for by name, as `isTimeout(error)` does. Undefined if no guess is
    * needed, because the settings or the client's own errors decide the test.
    */
-  guessOf(test: Term, error: ErrorRecord | undefined): NamedError | undefined {
+  guessOf(test: Term, error: ErrorRecord | undefined): TestedError | undefined {
     const { spelling = '', exceptions } = this.respellingIn(test, error) ?? {};
     const [exception] = typeof exceptions === 'object' ? exceptions : [];
     const named = errorNamedIn(test) ?? (exception && { spelling, exception });

@@ -3,7 +3,7 @@ import { isShapeless } from '../../../clients/error-shapes.js';
 import { profileOf, type ErrorLayer, type ErrorVariant } from '../../../clients/index.js';
 import { categoryOfError } from '../../../clients/overrides.js';
 import { CONVERSIONS } from '../../domain/conversions.js';
-import { errorNamedIn, type NamedError } from '../../domain/named-tests.js';
+import { errorNamedIn, type TestedError } from '../../domain/named-tests.js';
 import {
   fieldNameOf,
   isErrorPath,
@@ -353,7 +353,7 @@ export class Evaluation {
    * Refines an undecided test that names an error, such as `isTimeout(error)` of unknown code. The name never
    * makes the test true. It makes it false for the unknown error and for a full queue.
    */
-  #byName({ exception }: NamedError, exact: Concrete): Concrete {
+  #byName({ exception }: TestedError, exact: Concrete): Concrete {
     if (exact || CATCH_ALL.test(exception)) return exact;
     return this.variant.beforeSend ? known(false) : this.#failsIfUnknownError();
   }

@@ -13,7 +13,7 @@ import {
 import { structuralValueOf } from '../../domain/reachability.js';
 import {
   fieldNameOf,
-  isFunction,
+  isCallable,
   libraryNameOf,
   nameIn,
   ownersOf,
@@ -197,7 +197,7 @@ export class Inference {
   /** Notes how a method such as `commitTransaction` is called, which tells the clients apart. */
   #noteBoundary(usage: Usage, call: Invocation): void {
     const { args, code } = call;
-    usage.hasCallback ||= isFunction(args.at(-1));
+    usage.hasCallback ||= isCallable(args.at(-1));
     const namesJavaException = this.#namesException(call);
     const isSynchronous = args.length === 0 && code?.isDiscarded === true && !code.isAwaited;
     usage.isUsedAsInJava ||= namesJavaException || isSynchronous;

@@ -5,7 +5,7 @@
 import { namesKafkaError, namesLibrdkafkaError, namesTransactionError } from '../../name-guesses/kafka.js';
 import { oncePer } from '../../../support/memoize.js';
 import { isCanonicalName } from '../../../taxonomy/index.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import type { Call, Instruction, IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { operandsOf } from '../../ir/liveness.js';
@@ -103,7 +103,7 @@ function isNamedInHandler({ module, fn, code }: WrittenCall, test: (name: string
   const handler = handlerOf(code, fn);
   if (!handler) return false;
   const instructions = fn.blocks.flatMap((block) => block.instructions);
-  const names = instructions.filter(({ at }) => contains(handler.at, at)).flatMap(namesIn);
+  const names = instructions.filter(({ at }) => encloses(handler.at, at)).flatMap(namesIn);
   return usesName(module, new Set(names), test);
 }
 

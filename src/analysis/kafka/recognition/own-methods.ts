@@ -2,7 +2,7 @@
 import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeLogging } from '../../name-guesses/logging.js';
 import { looksLikeRecovery } from '../../name-guesses/recovery.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.js';
@@ -55,11 +55,11 @@ const RECOVERING_METHODS = /^(?:catch|close|(?:dis|re)connect|initTransactions)$
  * Whether some functions may recover by themselves, unlike the Java client. They restart something, or have a
  * handler that does more than log and translate its error.
  */
-export function mayRecover(functions: readonly IrFunction[]): boolean {
+export function mayRecoverItself(functions: readonly IrFunction[]): boolean {
   const handlers = instructionsOf(functions, 'catch').filter(({ isFinally }) => !isFinally);
   return functions.flatMap(allInstructionsOf).some((code) => {
     if (code.op !== 'call' && code.op !== 'store') return false;
-    const isInHandler = handlers.some(({ at }) => contains(at, code.at));
+    const isInHandler = handlers.some(({ at }) => encloses(at, code.at));
     if (code.op === 'store') return isInHandler;
     const name = code.path.at(-1) ?? '';
     if (looksLikeRecovery(name) || RECOVERING_METHODS.test(name)) return true;

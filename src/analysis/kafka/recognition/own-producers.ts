@@ -25,7 +25,7 @@ import { receiverNamesOf } from './receiver-names.js';
 import type { Assumptions } from './inference.js';
 import { JAVA_PRODUCER, type JavaProducers } from './java-producers.js';
 import { handlesKafkaError, handlesTimeoutException, writtenCallOf } from './named-errors.js';
-import { hasThrow, isStub, mayRecover, methodOf, withHelpers } from './own-methods.js';
+import { hasThrow, isStub, mayRecoverItself, methodOf, withHelpers } from './own-methods.js';
 import { noteWrapperMethod } from '../transitions.js';
 
 /** The hidden field in which an instance holds the producer that it stands for. */
@@ -85,7 +85,7 @@ export class OwnProducers {
     // A `send()` that stands alone may run a whole transaction somewhere else.
     if (!BOUNDARIES.some(has) && !isStub(functions)) return undefined;
     const usesDatabase = functions.some(({ names }) => DATABASE_METHODS.some((name) => names.has(name)));
-    return usesDatabase || mayRecover(functions) ? undefined : { at, functions, calls: new Set() };
+    return usesDatabase || mayRecoverItself(functions) ? undefined : { at, functions, calls: new Set() };
   }
 
   /** A wrapper of STOMP or of a database may have the same methods, so these alone are no evidence. */

@@ -12,7 +12,7 @@ import {
   looksLikeTimeout,
   looksLikeTransactional,
 } from '../../name-guesses/clients.js';
-import { isFunction, libraryNameOf, type Term } from '../../domain/values.js';
+import { isCallable, libraryNameOf, type Term } from '../../domain/values.js';
 import { pathOfTerm } from '../../engine/calls/calls.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import type { IrModule } from '../../ir/instructions.js';
@@ -72,7 +72,7 @@ function startsWithTimeout({ args: [first] }: Invocation): boolean {
 function fitsLibrdkafka(invocation: Invocation): boolean {
   const { args } = invocation;
   const others = args.slice(startsWithTimeout(invocation) ? 1 : 0);
-  return others.length <= 2 && others.every((arg) => isFunction(arg) || arg.kind === 'term');
+  return others.length <= 2 && others.every((arg) => isCallable(arg) || arg.kind === 'term');
 }
 
 /**
@@ -94,7 +94,7 @@ export function endsLikeLibrdkafka(
   const hasTimeout = startsWithTimeout(invocation);
   if (hasTimeout && args.length === 2) return true;
   // `kafkaProducer.abortTransaction(done)`
-  const hasTimeoutOrCallback = hasTimeout || isFunction(args.at(-1));
+  const hasTimeoutOrCallback = hasTimeout || isCallable(args.at(-1));
   if (hasTimeoutOrCallback && isNamedAfterKafka(interpreter, call, words)) return true;
   return importsLibrdkafka(call.module) && receiverNamesOf(call).some(looksLikeProducer);
 }

@@ -6,7 +6,7 @@
  */
 import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { contains, isWithin, type Site } from '../../domain/sites.js';
+import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import {
   fieldNameOf,
@@ -241,7 +241,7 @@ export function isPeriodicCall(
 
   // After a success, the function calls itself or sets a timer.
   const callsItself = (fn: IrFunction): boolean =>
-    recursions.has(fn) || [...pauses].some(({ chain }) => chain.some(({ at }) => contains(fn.at, at)));
+    recursions.has(fn) || [...pauses].some(({ chain }) => chain.some(({ at }) => encloses(fn.at, at)));
   if (!loop && recursionsAt(event).some(callsItself)) return true;
 
   // The error has left a heartbeat's loop, and the code around that loop starts it again.

@@ -3,14 +3,14 @@ import { dirname, join } from 'node:path';
 import { perSnapshot } from '../snapshot.js';
 import { exists, foldersUpTo, isInside } from '../file-system.js';
 import { dependenciesIn, manifestIn, manifestProblemIn } from './manifest.js';
-import { isWorkspaceRoot, membersOf } from './workspace.js';
+import { isWorkspaceRoot, memberFoldersOf } from './workspace.js';
 
 /** The nearest root of a repository, or of a workspace that is not itself a member of one. */
 const markedRootOf = perSnapshot((folder): string | undefined => {
   if (exists(join(folder, '.git'))) return folder;
   const above = dirname(folder) === folder ? undefined : markedRootOf(dirname(folder));
   if (!isWorkspaceRoot(folder)) return above;
-  return above !== undefined && membersOf(above).has(folder) ? above : folder;
+  return above !== undefined && memberFoldersOf(above).has(folder) ? above : folder;
 });
 
 /**

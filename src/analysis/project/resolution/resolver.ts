@@ -35,7 +35,7 @@ import {
 import { tsconfigOf, type Tsconfig } from './tsconfig.js';
 import { hasInvalidManifest, mayWrapClient, requiresClient } from '../installed/wrapper-manifests.js';
 
-export type Target =
+export type ImportTarget =
   | { readonly kind: 'file'; readonly file: string }
   /**
    * `name` is the specifier, with the package's real name in the place of an alias. `unread` is set for a
@@ -54,19 +54,19 @@ interface ResolutionScope {
   readonly mode: 'import' | 'require';
 }
 
-const NOT_FOUND: Target = { kind: 'unresolved', reason: 'not-found' };
+const NOT_FOUND: ImportTarget = { kind: 'unresolved', reason: 'not-found' };
 const SOURCE_FILE = /\.[cm]?[jt]sx?$/;
 const RELATIVE = /^\.\.?(?:\/|$)/;
 const FOLDER_SPECIFIER = /(?:^|\/)\.{0,2}$/;
 const OTHER_PLATFORM = /^(?:browser|react-native|react-server|deno|bun|worker|workerd|edge-light|electron)$/;
 
 /** What a specifier stands for when files are not followed. */
-export function resolveByName(specifier: string): Target {
+export function resolveByName(specifier: string): ImportTarget {
   const name = specifier.replace(/^(?:node|npm):/, '');
   return splitSpecifier(name) ? { kind: 'package', name } : NOT_FOUND;
 }
 
-function resolvedAs(file: string | undefined, specifier: string, root: string): Target {
+function resolvedAs(file: string | undefined, specifier: string, root: string): ImportTarget {
   if (file === undefined) return NOT_FOUND;
   if (isOwnPath(file, root)) {
     return SOURCE_FILE.test(file) ? { kind: 'file', file } : { kind: 'unresolved', reason: 'asset' };
@@ -82,7 +82,7 @@ const findPath = perProject(
     (isInside(root, path) ? findUnbuilt(path, packageFolderOf(dirname(path), root), root) : undefined),
 );
 
-function resolveRelative(specifier: string, from: string, root: string): Target {
+function resolveRelative(specifier: string, from: string, root: string): ImportTarget {
   const path = resolve(from, '..', specifier);
   const suffix = FOLDER_SPECIFIER.test(specifier) ? sep : '';
   let file = findPath(path + suffix, root);
@@ -199,8 +199,8 @@ function resolveInstalled(
   request: { name: string; subpath: string },
   name: string,
   scope: ResolutionScope,
-): Target {
-  const unreadable = (file: string, obstacle: Obstacle): Target => ({
+): ImportTarget {
+  const unreadable = (file: string, obstacle: Obstacle): ImportTarget => ({
     kind: 'package',
     name,
     unread: { file, obstacle },
@@ -224,7 +224,7 @@ function resolveInstalled(
   return missing === undefined ? { kind: 'package', name } : unreadable(missing, 'missing');
 }
 
-function resolvePackage(specifier: string, scope: ResolutionScope): Target {
+function resolvePackage(specifier: string, scope: ResolutionScope): ImportTarget {
   const parts = splitSpecifier(specifier);
   if (!parts || isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
   const found = findPackage(parts.name, scope.folder, scope.root);
@@ -237,7 +237,7 @@ function resolvePackage(specifier: string, scope: ResolutionScope): Target {
 }
 
 /** Resolves a `#name`, which stands for a file of the package or for another package. */
-function resolveImported(specifier: string, scope: ResolutionScope): Target {
+function resolveImported(specifier: string, scope: ResolutionScope): ImportTarget {
   const { folder, root } = scope;
   const targets = targetsOf(folder, 'imports', specifier, scope);
   const bare = targets.find((target) => !RELATIVE.test(target));
@@ -262,7 +262,7 @@ function isBrokenAlias(specifier: string, { tsconfig, folder, root }: Resolution
   return isAlias === true && !isDeclared && installedFolderOf(name, folder, root) === undefined;
 }
 
-function resolveBare(specifier: string, scope: ResolutionScope): Target {
+function resolveBare(specifier: string, scope: ResolutionScope): ImportTarget {
   const { tsconfig, root } = scope;
   const aliased = tsconfig?.pathsOf(specifier) ?? [];
   const paths =
@@ -290,11 +290,11 @@ function scopeOf(from: string, root: string): ResolutionScope {
   return { root, folder, tsconfig, mode: isModule ? 'import' : 'require' };
 }
 
-const targetsInScope = perProject(() => new Map<string, Target>());
+const targetsInScope = perProject(() => new Map<string, ImportTarget>());
 
-const resolverOf = perProject((from, root): ((specifier: string) => Target) => {
+const resolverOf = perProject((from, root): ((specifier: string) => ImportTarget) => {
   let scope: ResolutionScope | undefined;
-  return onceByKey((specifier: string): Target => {
+  return onceByKey((specifier: string): ImportTarget => {
     if (RELATIVE.test(specifier)) return resolveRelative(specifier, from, root);
     if (isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
     scope ??= scopeOf(from, root);
@@ -309,7 +309,7 @@ const resolverOf = perProject((from, root): ((specifier: string) => Target) => {
  * What a specifier in a file stands for. `from` and `root` are real paths. An installed package is the root
  * of its own files.
  */
-export function resolveSpecifier(specifier: string, from: string, root: string): Target {
+export function resolveSpecifier(specifier: string, from: string, root: string): ImportTarget {
   const installed = isOwnPath(from, root) ? undefined : installedPackageOf(from);
   return resolverOf(from, installed ?? root)(specifier);
 }

@@ -7,7 +7,7 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { reachableFrom } from '../../../support/work-list.js';
 import { fieldsOf, readConfig, stringsOf, type Fields } from './config-file.js';
 import { perProject } from '../snapshot.js';
-import { foldersUpTo, isFile, isInside, namesIn, realPathOf } from '../file-system.js';
+import { foldersUpTo, isFile, isInside, namesInFolder, realPathOf } from '../file-system.js';
 import { loadLibrary } from '../load-library.js';
 import { manifestIn, mappedTargets, splitSpecifier } from './manifest.js';
 import { findPackage, installedFolderOf } from './packages.js';
@@ -162,7 +162,7 @@ const tsconfigAt = perProject((file, root): Tsconfig => {
 
 /** Every configuration in a folder, `tsconfig.json` first. */
 export const tsconfigsIn = perProject((folder, root): readonly Tsconfig[] =>
-  namesIn(folder)
+  namesInFolder(folder)
     .filter((name) => /^tsconfig\b.*\.json$/.test(name))
     .sort((a, b) => a.length - b.length)
     .map((name) => tsconfigAt(join(folder, name), root)),

@@ -41,7 +41,7 @@ const manifestsBelow = observed(
 );
 
 /** The folders of a workspace's members, and of the members of workspaces among them. */
-export const membersOf = perSnapshot((root): ReadonlySet<string> =>
+export const memberFoldersOf = perSnapshot((root): ReadonlySet<string> =>
   reachableFrom([root], (folder) =>
     (isWorkspaceRoot(folder) ? manifestsBelow(folder) : []).map((file) =>
       realPathOf(dirname(join(folder, file))),
@@ -52,5 +52,5 @@ export const membersOf = perSnapshot((root): ReadonlySet<string> =>
 /** The folder of each member, by the package's name. */
 export const membersByName = perSnapshot(
   (root): ReadonlyMap<unknown, string> =>
-    new Map([...membersOf(root)].reverse().map((folder) => [manifestIn(folder)?.['name'], folder])),
+    new Map([...memberFoldersOf(root)].reverse().map((folder) => [manifestIn(folder)?.['name'], folder])),
 );

@@ -1,12 +1,12 @@
 /* Lists what the user has to check by hand where the step budget has cut the analysis of a caller. */
 import { isOfTransaction } from '../../domain/errors.js';
-import { contains, entrySiteOf, type Site } from '../../domain/sites.js';
+import { encloses, entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrFunction, Location } from '../../ir/instructions.js';
 import type { Concern, UncheckedCall } from '../../result.js';
 import { namesBegin } from '../../selection/relevance.js';
 import type { Run } from '../runs/run-checks.js';
 import { isWorthNoting, type Hazard } from './hazards.js';
-import type { Layer } from './layers.js';
+import type { CallerLayer } from './layers.js';
 import { combined, Obligation, OPEN_ENDED } from './obligations.js';
 
 interface CutEntry {
@@ -22,7 +22,7 @@ const transactionSitesIn = ({ operations }: Run): Site[] =>
 function publisherOf({ project }: Run, { at: { file }, chain }: Site): IrFunction | undefined {
   const { functions = [] } = project.moduleOf(file) ?? {};
   return chain
-    .map(({ at }) => functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at)))
+    .map(({ at }) => functions.findLast((fn) => fn.name !== undefined && encloses(fn.at, at)))
     .find((fn) => fn !== undefined && fn.kind !== 'constructor');
 }
 
@@ -30,7 +30,7 @@ function publisherOf({ project }: Run, { at: { file }, chain }: Site): IrFunctio
  * What is left to check, judging by the operations that a run has reached. This is more exact than a hazard,
  * which assumes the worst of an unresolved call: the call chains may show a function that recovers.
  */
-function concernAt(sites: readonly Site[], layer: Layer): Concern | undefined {
+function concernAt(sites: readonly Site[], layer: CallerLayer): Concern | undefined {
   const left = combined(sites.map((site) => layer.obligationsAlong(site)));
   if (left & OPEN_ENDED) return 'recovery';
   if (left & Obligation.Serialise) return 'overlap';
@@ -41,13 +41,13 @@ function concernAt(sites: readonly Site[], layer: Layer): Concern | undefined {
 function cutCallAt(
   { kind, use }: Hazard,
   { at: entry, reached }: CutEntry,
-  layer: Layer,
+  layer: CallerLayer,
   run: Run,
 ): UncheckedCall | undefined {
   const { call } = use;
   const sites = transactionSitesIn(run);
   // The operation to which the call leads. The entry point may be a callback that is written in the call.
-  const site = contains(call.at, entry)
+  const site = encloses(call.at, entry)
     ? reached
     : sites.find(({ chain }) => chain.some(({ at }) => at === call.at));
   const known = [use, ...layer.callbackUsesOf(use)].flatMap((inner) => layer.publisherBehind(inner) ?? []);
@@ -84,7 +84,7 @@ export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCal
     const executed = reaches.find(({ at }) => at === entry)?.calls;
     const isCut = ({ kind, use: { call, fn } }: Hazard): boolean => {
       // The call has registered the entry point, as in `setInterval(() => flush())`.
-      if (contains(call.at, entry)) return true;
+      if (encloses(call.at, entry)) return true;
       // If `fn` has also run to its end as an entry point of its own, only a recovery is left unchecked.
       return executed?.has(fn) === true && (kind === 'recovery' || !isFinished(fn));
     };

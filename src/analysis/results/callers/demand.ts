@@ -5,7 +5,7 @@
 import { NAMES_KAFKA_ERROR } from '../../name-guesses/errors.js';
 import { oncePer } from '../../../support/memoize.js';
 import { LIFECYCLE_METHODS, looksLikeClientCode } from '../../name-guesses/clients.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
 import { readSource } from '../../project/file-system.js';
@@ -19,7 +19,7 @@ import type { Subject } from '../../selection/scope.js';
 import { surroundingsOf } from '../../selection/injection/surroundings.js';
 import { callRolesIn } from './call-roles.js';
 import { hazardsOf, isWorthNoting, type Hazard } from './hazards.js';
-import { Layer } from './layers.js';
+import { CallerLayer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
 import type { Publishers } from './publishers.js';
 import { usesAmong } from './uses.js';
@@ -28,14 +28,14 @@ import { usesAmong } from './uses.js';
 export const CALLER_FILTER = { isOn: true };
 
 export interface Demand {
-  readonly layer: Layer;
+  readonly layer: CallerLayer;
   readonly hazards: readonly Hazard[];
   /** Whether to execute an entry point. Without this, all are executed. */
   readonly isNeeded?: (fn: IrFunction, isRegistered: boolean) => boolean;
 }
 
 /** Whether a module creates, configures, connects or closes a publisher that it imports. */
-function managesPublisher(layer: Layer): boolean {
+function managesPublisher(layer: CallerLayer): boolean {
   const { module, publishers, uses } = layer;
   if (!layer.importsPublisher) return false;
   return instructionsOf(module.functions, 'call').some((call) => {
@@ -57,7 +57,7 @@ function managesPublisher(layer: Layer): boolean {
 }
 
 /** Whether an imported base class is a publisher, or may call a method of the module that publishes. */
-function isCalledByBase(layer: Layer, code: string): boolean {
+function isCalledByBase(layer: CallerLayer, code: string): boolean {
   const callsOverride = (base: string): boolean =>
     layer.publishers.has(base) ||
     layer.uses.some(({ fn }) => fn.name !== undefined && mayCall(readSource(base) ?? '', fn.name));
@@ -67,7 +67,7 @@ function isCalledByBase(layer: Layer, code: string): boolean {
 }
 
 /** Whether a module may do harm in a way that its calls do not show. */
-function mayHaveOtherHazards(layer: Layer, code: string): boolean {
+function mayHaveOtherHazards(layer: CallerLayer, code: string): boolean {
   const { operates, hasBoundary, begins, isDatabaseLike } = spellingOf(code);
   const { uses, allObligations } = layer;
   // It may begin a transaction of its own.
@@ -91,7 +91,7 @@ const demandsOf = oncePer((publishers: Publishers) =>
     const { imports, exporters, importers } = surroundingsOf(file, text, scope.root);
     const uses = usesAmong(functions, callRolesIn(module, importers, scope));
     const sources = [...exporters, ...importers].filter((other) => reachesTransactionFile(other, scope.root));
-    const layer = new Layer(module, uses, sources, publishers);
+    const layer = new CallerLayer(module, uses, sources, publishers);
     const hazards = hazardsOf(layer);
     // In these cases any function may matter, so all are executed.
     if (
@@ -107,7 +107,7 @@ const demandsOf = oncePer((publishers: Publishers) =>
     // A hazard such as `setInterval(flush)` may register any function.
     const isNeeded = (fn: IrFunction, isRegistered: boolean): boolean =>
       callers.has(fn) ||
-      hazards.some(({ use }) => use.passes && (isRegistered || contains(use.call.at, fn.at)));
+      hazards.some(({ use }) => use.passes && (isRegistered || encloses(use.call.at, fn.at)));
     return { layer, hazards, isNeeded };
   }),
 );
@@ -142,10 +142,10 @@ export function hazardOfUntraced(
   const enclosing = untraced.map(({ fn }) => fn);
   const callers = relevanceOf(module, [], enclosing).names;
 
-  const layer = new Layer(module, uses, [target, ...publishers.importsOf(file)], publishers);
+  const layer = new CallerLayer(module, uses, [target, ...publishers.importsOf(file)], publishers);
   // If the callee leaves nothing to do, the hazards of the function around it are those of other calls.
   if (untraced.every((use) => layer.obligationsOf(use) === 0)) return undefined;
   return hazardsOf(layer)
     .filter(isWorthNoting)
-    .find(({ use }) => callers.has(use.name) || untraced.some(({ call }) => contains(use.call.at, call.at)));
+    .find(({ use }) => callers.has(use.name) || untraced.some(({ call }) => encloses(use.call.at, call.at)));
 }

@@ -1,6 +1,6 @@
 /* Finds the functions that may test which error they have caught. Such a test may never be true. */
 import type { Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import { Flow, keyName, methodOf, type Code } from '../../selection/flow.js';
+import { Flow, keyName, methodNameOf, type FlowCode } from '../../selection/flow.js';
 
 /** The fact that a value may be a caught error. */
 const ERROR = 1;
@@ -21,7 +21,7 @@ const DESCRIPTIVE_FIELDS: ReadonlySet<string | undefined> = new Set([
 
 /** Passes the facts of a call's arguments to its callee, and an error to its handler. */
 function passArguments(flow: Flow, call: Call): void {
-  const method = methodOf(call);
+  const method = methodNameOf(call);
   // The last of several arguments may be an error-first callback, or the second one of `then`.
   const handler = method === 'catch' ? call.args[0] : call.args.slice(1).at(-1);
   if (handler && method !== undefined) flow.passTo(handler.value, ERROR, 0); // 0: its first parameter
@@ -29,7 +29,7 @@ function passArguments(flow: Flow, call: Call): void {
 }
 
 /** @param operandFacts - The facts of the instruction's operands. */
-function factsOfResult(code: Code, operandFacts: number): number {
+function factsOfResult(code: FlowCode, operandFacts: number): number {
   switch (code.op) {
     case 'catch':
       return code.isFinally ? 0 : ERROR;
@@ -49,11 +49,11 @@ export function functionsTestingErrors(
   module: IrModule,
   mayClassify: (name: string) => boolean,
 ): Set<IrFunction> {
-  function testsError(code: Code, operandFacts: number): boolean {
+  function testsError(code: FlowCode, operandFacts: number): boolean {
     const hasKind = (operandFacts & KIND) !== 0;
     if (code.op === 'call') {
       if (operandFacts && mayClassify(code.path[0] ?? '')) return true;
-      return hasKind && MEMBERSHIP_METHODS.test(methodOf(code) ?? '');
+      return hasKind && MEMBERSHIP_METHODS.test(methodNameOf(code) ?? '');
     }
     // A comparison need not decide a branch: `return { isTooLarge: error.code === 10 }`.
     if (code.op === 'prim') return hasKind && EQUALITY.test(code.operator);

@@ -11,7 +11,7 @@ import { readSource } from '../../project/file-system.js';
 import type { Concern } from '../../result.js';
 import { relevanceOf } from '../../selection/relevance.js';
 import { functionsTestingErrors } from './error-tests.js';
-import type { Layer } from './layers.js';
+import type { CallerLayer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.js';
 import { callsAfter, isLocalCall, isLogging, maySwallowErrors, type CallUse } from './uses.js';
@@ -23,7 +23,7 @@ export interface Hazard {
 }
 
 /** Whether a call is of a wrapper in the project. Each function of that name must be seen not to retry. */
-function isHarmlessWrapper({ call, name, runs }: CallUse, layer: Layer): boolean {
+function isHarmlessWrapper({ call, name, runs }: CallUse, layer: CallerLayer): boolean {
   if (runs) return false; // the callee may run a transaction itself, so it is no mere wrapper
   const imported = layer.exportersOf(call.path[0]).flatMap((file) => layer.publishers.moduleOf(file) ?? []);
   const verdicts = [...imported, ...(isLocalCall(call) ? [layer.module] : [])].flatMap((module) =>
@@ -33,14 +33,14 @@ function isHarmlessWrapper({ call, name, runs }: CallUse, layer: Layer): boolean
 }
 
 /** Whether something can fail at or after a call, so that the code around it may retry. */
-function mayFailAround(use: CallUse, obligations: number, layer: Layer): boolean {
+function mayFailAround(use: CallUse, obligations: number, layer: CallerLayer): boolean {
   if (obligations & Obligation.HandleErrors || use.passes) return true;
   // The file's own code may fail after the commit, and cause a retry too.
   if (layer.calleesOf(use).some((callee) => callee.module === layer.module)) return true;
   return callsAfter(use).some((later) => later.path.join() !== use.call.path.join() && !isLogging(later));
 }
 
-export function hazardsOf(layer: Layer): Hazard[] {
+export function hazardsOf(layer: CallerLayer): Hazard[] {
   const { module, uses } = layer;
   const sourcesOf = (name: string | undefined): string[] =>
     layer.exportersOf(name).map((file) => readSource(file) ?? '');

@@ -9,25 +9,25 @@
  */
 import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
-import { contains, type Site } from '../../domain/sites.js';
+import { encloses, type Site } from '../../domain/sites.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
 import { exportersOfImport } from '../../project/source-files.js';
 import { importedAccess } from '../../selection/reach.js';
 import { dependenciesOf } from '../../selection/transaction-files.js';
 import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
-import type { Callee, Publishers } from './publishers.js';
+import type { PublisherCallee, Publishers } from './publishers.js';
 import { hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.js';
 
 const layersOf = oncePer((publishers: Publishers) =>
-  oncePer((module: IrModule): Layer => {
+  oncePer((module: IrModule): CallerLayer => {
     const uses = usesAmong(module.functions, importedAccess(publishers.scope)(module).calls);
-    return new Layer(module, uses, publishers.importsOf(module.file), publishers);
+    return new CallerLayer(module, uses, publishers.importsOf(module.file), publishers);
   }),
 );
 
 /** A module that calls a publisher, directly or not. */
-export class Layer {
+export class CallerLayer {
   /** The obligations of all publishers that it can reach. */
   readonly allObligations: number;
   readonly importsPublisher: boolean;
@@ -60,7 +60,7 @@ export class Layer {
   }
 
   /** The functions of this name in the `start` files, or else in their nearest imports that have one. */
-  #nearestFunctions(name: string, start: readonly string[]): Callee[] {
+  #nearestFunctions(name: string, start: readonly string[]): PublisherCallee[] {
     const { functionsOf, importsOf } = this.publishers;
     const seen = new Set([this.module.file]);
     for (let files = start; files.length > 0; files = files.flatMap((file) => importsOf(file))) {
@@ -75,7 +75,7 @@ export class Layer {
   readonly #methodsNamed = onceByKey((name: string) => this.#nearestFunctions(name, this.sources));
 
   /** The functions that a call may run. */
-  readonly calleesOf = oncePer(({ call, name }: CallUse): Callee[] => {
+  readonly calleesOf = oncePer(({ call, name }: CallUse): PublisherCallee[] => {
     const { module } = this;
     const [first = '', member] = call.path;
     const imported = module.imports.get(first);
@@ -87,15 +87,15 @@ export class Layer {
   });
 
   #usesIn({ at }: IrFunction): CallUse[] {
-    return this.uses.filter(({ call }) => contains(at, call.at));
+    return this.uses.filter(({ call }) => encloses(at, call.at));
   }
 
   /** The uses in the functions that are written as arguments of a call. */
   callbackUsesOf({ call, fn }: CallUse): CallUse[] {
-    return this.uses.filter((inner) => inner.fn.parent === fn && contains(call.at, inner.call.at));
+    return this.uses.filter((inner) => inner.fn.parent === fn && encloses(call.at, inner.call.at));
   }
 
-  #layerOf(module: IrModule): Layer {
+  #layerOf(module: IrModule): CallerLayer {
     return module === this.module ? this : layersOf(this.publishers)(module);
   }
 
@@ -104,13 +104,13 @@ export class Layer {
    *
    * @param caller - The layer whose hazards are being computed. It caches the results.
    */
-  obligationsOf(use: CallUse, caller: Layer = this): number {
+  obligationsOf(use: CallUse, caller: CallerLayer = this): number {
     // `withSpan(() => publish(record))` leaves what the calls in its callback leave.
     const inner = use.runs ? [] : this.callbackUsesOf(use);
     if (inner.length > 0) return combined(inner.map((other) => this.obligationsOf(other, caller)));
 
     const callees = use.passes ? [] : this.calleesOf(use); // `retry(publish)` may leave any obligation
-    const ofCallee = ({ module, fn }: Callee): number => {
+    const ofCallee = ({ module, fn }: PublisherCallee): number => {
       if (this.publishers.has(module.file)) return this.publishers.obligationsOfFunction(fn, module);
       return module === this.module
         ? this.#leftBy(fn, caller)
@@ -122,7 +122,7 @@ export class Layer {
   }
 
   /** What a function of this module leaves to its callers. */
-  #leftBy(fn: IrFunction, caller: Layer): number {
+  #leftBy(fn: IrFunction, caller: CallerLayer): number {
     const known = caller.#known;
     if (!known.has(fn)) {
       known.set(fn, this.allObligations);
@@ -139,7 +139,7 @@ export class Layer {
    * What a function of this module leaves to callers in other files. If the module calls a publisher
    * directly, it may lock, recover or supply the sends itself, which only a run of the module shows.
    */
-  #leftToImporters(fn: IrFunction, caller: Layer): number {
+  #leftToImporters(fn: IrFunction, caller: CallerLayer): number {
     const inherited = this.#leftBy(fn, caller);
     const mayDischarge =
       (inherited & ~Obligation.HandleErrors) !== 0 && // `#leftBy` has already judged `HandleErrors`

@@ -1,7 +1,7 @@
 /* The files with a transaction, and what their functions leave to callers. */
 import { onceByKey, oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { loadModule } from '../../project/parse.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
@@ -23,7 +23,7 @@ export interface Contracts {
   ) => Obligations | undefined;
 }
 
-export interface Callee {
+export interface PublisherCallee {
   readonly module: IrModule;
   readonly fn: IrFunction;
 }
@@ -60,7 +60,7 @@ export class Publishers {
   }
 
   /** The functions of a file that may run a transaction. */
-  readonly functionsOf = onceByKey((file: string): Callee[] => {
+  readonly functionsOf = onceByKey((file: string): PublisherCallee[] => {
     const module = reachOf(file, this.scope).transacts ? this.moduleOf(file) : undefined;
     return module ? importedAccess(this.scope)(module).functions.map((fn) => ({ module, fn })) : [];
   });
@@ -83,7 +83,7 @@ export class Publishers {
   readonly #seenObligationsOf = oncePer((fn: IrFunction, module: IrModule): number | undefined => {
     const byEntry = this.contracts.obligationsOf(module);
     if (!byEntry) return ALL_OBLIGATIONS;
-    const isOtherEntry = (at: Location): boolean => byEntry.has(at.start) && !contains(at, fn.at);
+    const isOtherEntry = (at: Location): boolean => byEntry.has(at.start) && !encloses(at, fn.at);
     return byEntry.get(fn.at.start) ?? this.contracts.obligationsOf(module, isOtherEntry)?.get(fn.at.start);
   });
 
@@ -92,7 +92,7 @@ export class Publishers {
   }
 
   /** Whether a function leads to a transaction, and does not just have its words, as `timer.abort()` has. */
-  hasTransaction({ fn, module }: Callee): boolean {
+  hasTransaction({ fn, module }: PublisherCallee): boolean {
     return (
       relevanceOf(module, BEGIN_METHODS).functions.has(fn) ||
       this.#seenObligationsOf(fn, module) !== undefined

@@ -3,7 +3,7 @@ import { oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeCallingOnce } from '../../name-guesses/control-flow.js';
 import { looksLikeLogging } from '../../name-guesses/logging.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
 import { calleeNameOf, getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
 import { callRolesOfNames } from '../../selection/access.js';
@@ -80,7 +80,7 @@ export function mayBeRepeated(use: CallUse, uses: readonly CallUse[], mayRecordF
 
 /** Whether a wrapper such as `withSpan(name, task)` calls a parameter, and never again after a failure. */
 export const callsParameterOnce = oncePer((wrapper: IrFunction, module: IrModule): boolean => {
-  const functions = module.functions.filter(({ at }) => contains(wrapper.at, at));
+  const functions = module.functions.filter(({ at }) => encloses(wrapper.at, at));
   const names = wrapper.parameterNames.filter((name) => name !== undefined);
   // A destructured or rest parameter cannot be followed by its name.
   if (names.length < wrapper.parameters.length || wrapper.restIndex !== undefined) return false;

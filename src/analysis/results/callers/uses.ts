@@ -1,7 +1,7 @@
 /* The calls of a module that may run a transaction, with their places in its control flow. */
 import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeLogging } from '../../name-guesses/logging.js';
-import { contains } from '../../domain/sites.js';
+import { encloses } from '../../domain/sites.js';
 import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
 import { successorsOf } from '../../ir/liveness.js';
 import {
@@ -74,7 +74,7 @@ export const readsResult = ({ call, fn }: CallUse): boolean =>
 /** The call of `then` or `catch` on a call's result. */
 const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>
   instructionsOf([fn], 'call').find(
-    (other) => other !== call && other.at.start === call.at.start && contains(other.at, call.at),
+    (other) => other !== call && other.at.start === call.at.start && encloses(other.at, call.at),
   );
 
 /** Whether a function only logs the errors of a call, so that nothing but its result can tell of them. */

@@ -7,7 +7,7 @@ import { valueFor } from '../../checks/finding-kind.js';
 import { assumedBranchOf } from '../../checks/error-tests/never-true.js';
 import { isBefore, userSite } from '../../checks/queries/report-sites.js';
 import type { Choice, ErrorOrigin, OperationCall } from '../../domain/errors.js';
-import { contains, isWithin, type Site } from '../../domain/sites.js';
+import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import { variantsIn } from '../../domain/variants.js';
 import type { Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
@@ -35,7 +35,7 @@ const subjectOf = ({ method, table: { operation } }: OperationCall): string =>
 function callsBetween(site: Site, handler: Site | undefined): TracePoint[] {
   const place = userSite(site);
   const isLeftByError = (call: Site): boolean =>
-    !isModelCode(call.at) && !handler?.chain.includes(call) && !contains(call.at, place.at);
+    !isModelCode(call.at) && !handler?.chain.includes(call) && !encloses(call.at, place.at);
   const calls = place.chain.slice(0, -1).filter(isLeftByError).reverse();
   return calls
     .filter((_, index) => index === 0 || index === calls.length - 1)

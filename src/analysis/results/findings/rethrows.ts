@@ -8,7 +8,7 @@ import {
   rejectionHandlerOf,
 } from '../../../support/syntax/promise-chain.js';
 import type { CheckReport } from '../../checks/check.js';
-import { contains as containsPlace, entrySiteOf, type Site } from '../../domain/sites.js';
+import { encloses, entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Run } from '../runs/run-checks.js';
 
@@ -51,7 +51,7 @@ export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
 /** Whether a handler is written in a function that a framework calls again and again, such as a route. */
 export function isInRoute(handler: Site, { repeated }: Run): boolean {
   const entry = entrySiteOf(handler);
-  return repeated.has(entry) && containsPlace(entry.at, handler.at);
+  return repeated.has(entry) && encloses(entry.at, handler.at);
 }
 
 /**

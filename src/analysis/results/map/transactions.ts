@@ -32,22 +32,28 @@ import { locationKey } from '../line-key.js';
 import { isSameMistake, supersedes } from '../findings/precedence.js';
 import type { Analysis, Finding, ReachedLimit } from '../../result.js';
 import type { Environment, Run } from '../runs/run-checks.js';
-import type { Coverage, Position, Timeline, RecordedTransaction, Timelines } from '../../timeline-result.js';
+import type {
+  MistakeCoverage,
+  TextPosition,
+  Timeline,
+  RecordedTransaction,
+  Timelines,
+} from '../../timeline-result.js';
 import { TimelineRecorder, type TimelineNode } from './timelines.js';
 
 /** What follows the errors of one call. A `mask` in it selects some of their variants. */
 interface Handling {
   readonly timelines: Timeline[];
-  readonly coverage: Coverage<Finding>[];
+  readonly coverage: MistakeCoverage<Finding>[];
 }
 
 /** A transaction, while its calls are being collected. */
 interface Group extends Omit<RecordedTransaction<Finding>, 'calls'> {
-  readonly calls: Map<string, Handling & { table: VariantTable; at: Position; text: string }>;
+  readonly calls: Map<string, Handling & { table: VariantTable; at: TextPosition; text: string }>;
   /** What follows the application's own errors in this transaction. */
   readonly applicationErrors: Handling;
   /** The findings that need no error, such as an early return. */
-  readonly withoutError: Coverage<Finding>[];
+  readonly withoutError: MistakeCoverage<Finding>[];
 }
 
 /** The locations of a site and of its callers, which are the same in both runs. */
@@ -60,7 +66,10 @@ const nodesUnder = (node: TimelineNode): TimelineNode[] => [node, ...node.childr
  * another, such as the next level of a recursion, so a timeline without an end is kept only for the variants
  * that went no further in any context.
  */
-function timelinesUnder(trees: readonly TimelineNode[], positionOf: (site: Site) => Position): Timeline[] {
+function timelinesUnder(
+  trees: readonly TimelineNode[],
+  positionOf: (site: Site) => TextPosition,
+): Timeline[] {
   const nodes = trees.flatMap(nodesUnder);
   const stepsKeyOf = ({ steps }: TimelineNode): string =>
     steps.map(([kind, site]) => `${kind} ${locationKey(site.at)}`).join();
@@ -130,7 +139,7 @@ class Transactions {
     for (const [{ timelines }, all] of trees) timelines.push(...timelinesUnder(all, this.#positionOf));
   }
 
-  readonly #positionOf = (site: Site): Position => {
+  readonly #positionOf = (site: Site): TextPosition => {
     const { file, line, column } = userSite(site).at;
     return { ...(file !== this.linted.file && { file }), line, column: column + 1 };
   };

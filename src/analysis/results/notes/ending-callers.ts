@@ -13,7 +13,7 @@ import { commitLinesOf } from '../findings/commits.js';
 import { footprintOf } from '../footprint.js';
 import { lineKeyOf } from '../line-key.js';
 import type { Run } from '../runs/run-checks.js';
-import { importersOf, type ExaminedFile } from './importers.js';
+import { nearestImportersOf, type ExaminedFile } from './importers.js';
 import { savedKeyOf } from './saved-lines.js';
 
 const isLeftOpen = ({ kind, detail }: CheckReport): boolean => kind === 'left-open' && detail === 'throws';
@@ -35,7 +35,7 @@ function isOnlyCalled(name: string, { file, root }: ExaminedFile): boolean {
 
 export function withoutTransactionsEndedByCallers(run: Run, linted: ExaminedFile): Run {
   if (!run.reports.some(isLeftOpen)) return run;
-  const { footprints, isComplete } = importersOf(linted, new Map());
+  const { footprints, isComplete } = nearestImportersOf(linted, new Map());
   const imported = footprints.flatMap(({ failures }) => failures);
   const { functions } = run.project.linted;
   const nameOf = ({ entry }: FailureFate): string => functions.find(({ at }) => at === entry)?.name ?? '';

@@ -56,7 +56,7 @@ export const footprintsOf = (files: ExaminedFiles): Footprint[] =>
  * An importer may only inject the file's class, as a NestJS module does. So if none reaches a transaction of
  * the file, the other files that they import are searched too.
  */
-export function importersOf(linted: ExaminedFile, files: ExaminedFiles): Importers {
+export function nearestImportersOf(linted: ExaminedFile, files: ExaminedFiles): Importers {
   const footprints: Footprint[] = [];
   const unlinted: Footprint[] = [];
   // With the setting `crossFile` off, no importer is seen.

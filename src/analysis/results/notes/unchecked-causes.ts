@@ -2,7 +2,7 @@
 import { MAX_FILE_BYTES, MAX_SOURCE_BYTES } from '../../coverage-limits.js';
 import { importPathOf, packageNameOf } from '../../project/installed/installed-paths.js';
 import type { Obstacle, UnreadableFile } from '../../project/installed/installed-wrappers.js';
-import type { Target } from '../../project/resolution/resolver.js';
+import type { ImportTarget } from '../../project/resolution/resolver.js';
 import { isClientPackage } from '../../../clients/packages.js';
 
 export interface Cause {
@@ -100,7 +100,7 @@ export const lostInPackage = (file: string): Cause => ({
 });
 
 /** @param subject - The start of the message, which the import's specifier continues. */
-export const unresolvedImport = (subject: string, specifier: string, target: Target): Cause => ({
+export const unresolvedImport = (subject: string, specifier: string, target: ImportTarget): Cause => ({
   reason: 'unresolved-import',
   setting: 'modules',
   message:
@@ -109,17 +109,17 @@ export const unresolvedImport = (subject: string, specifier: string, target: Tar
       : `${subject} '${specifier}', for which no file was found. Map it in the \`paths\` of tsconfig.json, or generate that file if your framework does so. Use the setting \`modules\` only if it exports a client, a producer or a function that passes a transaction to a callback.`,
 });
 
-export const isMissing = (target: Target): boolean =>
+export const isMissingImport = (target: ImportTarget): boolean =>
   target.kind === 'unresolved' && target.reason !== 'asset';
 
 /** The cause for a begin whose receiver comes from an import. */
-export function causeOfImport(specifier: string, target: Target, followsImports: boolean): Cause {
+export function causeOfImport(specifier: string, target: ImportTarget, followsImports: boolean): Cause {
   if (target.kind === 'package') {
     if (target.unread) return unreadableWrapper(target.name, target.unread);
     return isClientPackage(target.name) ? unknownClientApi(specifier) : unknownPackage(specifier);
   }
   if (!followsImports) return IMPORTS_OFF;
-  return isMissing(target)
+  return isMissingImport(target)
     ? unresolvedImport(`${NOT_CHECKED} its producer comes from`, specifier, target)
     : UNKNOWN_ORIGIN;
 }

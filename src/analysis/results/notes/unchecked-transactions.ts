@@ -11,7 +11,7 @@ import type { Begin, FailureFate, Escape, Footprint } from '../../result.js';
 import { lineKeyOf, locationKey } from '../line-key.js';
 import {
   footprintsOf,
-  importersOf,
+  nearestImportersOf,
   type Importers,
   type ExaminedFile,
   type ExaminedFiles,
@@ -19,7 +19,7 @@ import {
 import { isSaved } from './saved-lines.js';
 import {
   causeOfImport,
-  isMissing,
+  isMissingImport,
   lostInPackage,
   lostTransaction,
   UNKNOWN_CALLBACK,
@@ -75,7 +75,7 @@ function causeOfEscape(
   }
   const target =
     specifier === undefined ? undefined : resolveSpecifier(specifier, linted.file, projectRootFor(linted));
-  return specifier !== undefined && target && isMissing(target)
+  return specifier !== undefined && target && isMissingImport(target)
     ? unresolvedImport('The transaction is not checked past this call into', specifier, target)
     : unknownWork(callee, specifier);
 }
@@ -175,7 +175,7 @@ export function uncheckedTransactionsIn(
   const searchOf = onceByKey((file: string): Importers => {
     const linted = files.get(file);
     if (!linted) return { footprints: [], unlinted: [], exist: false, isComplete: false };
-    const found = importersOf(linted, files);
+    const found = nearestImportersOf(linted, files);
     // The places that importers have reached in the saved file are not those of the edited one.
     const isStale = found.footprints.length > 0 && linted.source && !isSaved(file, linted.source);
     return isStale ? { ...found, footprints: [], isComplete: false } : found;

@@ -6,7 +6,7 @@ import { contentsOf } from '../../domain/heap.js';
 import { reachable } from '../../domain/reachability.js';
 import { isActive, type Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
-import { isFunction, libraryNameOf, nameIn, ownersOf, type Value } from '../../domain/values.js';
+import { isCallable, libraryNameOf, nameIn, ownersOf, type Value } from '../../domain/values.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import { isCallResult } from '../../engine/promises.js';
 import { isRelevant } from '../../engine/calls/relevant-calls.js';
@@ -75,7 +75,7 @@ function wrappedBy(
   if (code.isDiscarded) return undefined;
 
   const { fn } = frame.closure;
-  const mayUseOutcome = fn.names.has('catch') || isFunction(args[0]) || isCallersOutcome(code, fn);
+  const mayUseOutcome = fn.names.has('catch') || isCallable(args[0]) || isCallersOutcome(code, fn);
   return mayUseOutcome ? wrapped : undefined;
 }
 
@@ -123,7 +123,7 @@ export const recordEscapes = ({ interpreter }: CheckContext, escapes: Map<Site, 
     if (!isPassed && !mayWorkInTransaction(callee, call)) return;
 
     const escape = { ...escapeAt(callee, call, begin), isPassed };
-    const data = call.args.filter((arg) => !isFunction(arg));
+    const data = call.args.filter((arg) => !isCallable(arg));
     const isOnlyInCallbacks = isPassed && !getsTransaction(interpreter, { ...call, args: data }, handle);
     if (isOnlyInCallbacks) unconfirmed.set(call.site, escape);
     else escapes.set(call.site, escape);

@@ -8,7 +8,7 @@ import { importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
 import { resolveSpecifier } from '../../project/resolution/resolver.js';
 import { reachability } from '../../../support/work-list.js';
-import { Flow, keyName, methodOf, STORING_METHODS } from '../flow.js';
+import { Flow, keyName, methodNameOf, STORING_METHODS } from '../flow.js';
 import { DIRECT } from '../access.js';
 import { functionNamesIn } from '../names/member-owners.js';
 import { reachOf, runsTransaction } from '../reach.js';
@@ -55,7 +55,7 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
 
   function mayReturnTransaction(call: Call, name: string, runsTransactionInside: boolean): boolean {
     if (BEGIN_METHODS.includes(name) || BEGIN_METHODS.includes(`${name}()`)) return true;
-    if ((flow.of(call.callee) | flow.at(methodOf(call))) & RETURNS) return true;
+    if ((flow.of(call.callee) | flow.at(methodNameOf(call))) & RETURNS) return true;
     // The flow does not show what a function of another file returns.
     return runsTransactionInside && !functions.some((fn) => fn.name === name);
   }
@@ -70,11 +70,11 @@ function exposureOf(module: IrModule, scope: ProjectScope): Exposure {
     const name = call.path.at(-1) ?? '';
     const isImported = isImportedFromProject(call);
     if (passesTransaction(call)) {
-      seen.keeping ||= isImported || KEEPING_METHODS.has(methodOf(call));
+      seen.keeping ||= isImported || KEEPING_METHODS.has(methodNameOf(call));
       flow.passTo(call.callee, HOLDS);
     }
 
-    const chained = CHAINING_METHODS.has(methodOf(call)) ? flow.of(call.receiver) : 0;
+    const chained = CHAINING_METHODS.has(methodNameOf(call)) ? flow.of(call.receiver) : 0;
     const runsTransactionInside = ((names.get(name) ?? 0) & DIRECT) !== 0;
     const returnsTransaction = mayReturnTransaction(call, name, runsTransactionInside);
     // A callback may get the transaction, as in `withTransaction((tx) => …)` or `begun.then((tx) => …)`.

@@ -1,7 +1,7 @@
 /* Finds what a module may do with the values that other files pass to it. */
 import { oncePer } from '../../../support/memoize.js';
 import type { IrModule, Operand } from '../../ir/instructions.js';
-import { Flow, keyName, methodOf, STORING_METHODS } from '../flow.js';
+import { Flow, keyName, methodNameOf, STORING_METHODS } from '../flow.js';
 import { ownerOf } from '../names/member-owners.js';
 
 interface InjectedNames {
@@ -40,9 +40,9 @@ export const injectedNamesIn = oncePer((module: IrModule): InjectedNames => {
         flow.add(fn, flow.of(code.value));
         return 0;
       case 'call':
-        for (const names of [members, called]) noteMember(code.receiver, methodOf(code), names);
+        for (const names of [members, called]) noteMember(code.receiver, methodNameOf(code), names);
         if (!code.isMethod && flow.of(code.callee)) called.add(code.path.at(-1) ?? '');
-        if (STORING_METHODS.has(methodOf(code))) {
+        if (STORING_METHODS.has(methodNameOf(code))) {
           flow.add(flow.originOf(code.receiver), flow.ofArguments(code));
         }
         return flow.ofOperands(code);

@@ -4,14 +4,14 @@
  */
 import { oncePer } from '../../../support/memoize.js';
 import { MAX_FILES_WITH_NAME } from '../../coverage-limits.js';
-import { relatedFilesNear, wordsOf } from './related-code.js';
+import { relatedFilesNear, wordsOfFile } from './related-code.js';
 
 const fileCountsIn = oncePer((files: readonly string[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();
   // No name can be common in so few files.
   if (files.length <= MAX_FILES_WITH_NAME) return counts;
   for (const file of files) {
-    for (const word of wordsOf(file).distinct.split(' ')) {
+    for (const word of wordsOfFile(file).distinct.split(' ')) {
       counts.set(word, (counts.get(word) ?? 0) + 1);
     }
   }

@@ -19,7 +19,7 @@ import { importsClient, isBarrel } from '../../project/source-files.js';
 import { Access } from '../access.js';
 import { commonMethodsIn } from './spreading-names.js';
 import { reachOf } from '../reach.js';
-import { relatedFilesNear, wordsOf } from './related-code.js';
+import { relatedFilesNear, wordsOfFile } from './related-code.js';
 import { dependenciesOf, isTransactionFile, reachesKafka } from '../transaction-files.js';
 import { perScope, type ProjectScope } from '../scope.js';
 
@@ -32,7 +32,7 @@ const isMuchCode = oncePer(
   (files: readonly string[]): boolean =>
     files.length > MAX_SMALL_FILES ||
     (files.length > MAX_SMALL_CODE.files &&
-      files.reduce((sum, file) => sum + wordsOf(file).count, 0) > MAX_SMALL_CODE.words),
+      files.reduce((sum, file) => sum + wordsOfFile(file).count, 0) > MAX_SMALL_CODE.words),
 );
 
 export const isInLargePackage = (file: string, root: string): boolean =>

@@ -5,7 +5,7 @@
 import { COMPUTING_BUILT_INS } from '../../../support/built-ins.js';
 import { oncePer } from '../../../support/memoize.js';
 import type { Import, IrModule } from '../../ir/instructions.js';
-import type { Code } from '../flow.js';
+import type { FlowCode } from '../flow.js';
 
 /** The names of a module's functions and methods. */
 export const functionNamesIn = oncePer(
@@ -22,7 +22,7 @@ export const isBuiltIn = (name: string): boolean =>
  * @param receiver - The instruction that gives the receiver.
  */
 export function ownerOf(
-  receiver: Code | undefined,
+  receiver: FlowCode | undefined,
   name: string,
   module: IrModule,
 ): Import | 'module' | 'built-in' | undefined {

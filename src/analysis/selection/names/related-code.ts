@@ -29,4 +29,4 @@ const wordsByScan = oncePer((_scan: object, file: string): Words => {
 });
 
 /** The words of a file's code. They are kept as long as its scan, and so until the file changes. */
-export const wordsOf = (file: string): Words => wordsByScan(scanFile(file), file);
+export const wordsOfFile = (file: string): Words => wordsByScan(scanFile(file), file);

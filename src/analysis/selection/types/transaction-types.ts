@@ -22,7 +22,7 @@ function childrenOf(type: TypeExpression, { types }: IrModule): Iterable<TypeExp
 }
 
 /** A type and all that it is made of, through the module's own aliases and interfaces. */
-export const partsOf = (type: TypeExpression, module: IrModule): TypeExpression[] => [
+export const typePartsOf = (type: TypeExpression, module: IrModule): TypeExpression[] => [
   ...reachableFrom([type], (part) => childrenOf(part, module)),
 ];
 
@@ -39,7 +39,7 @@ const TRANSACTION = /^(?:begin)?transaction$/i;
 
 /** Whether a type has a client's `Transaction` in it, or is derived from a method that begins one. */
 export const hasTransactionType = (type: TypeExpression, module: IrModule, root: string): boolean =>
-  partsOf(type, module).some((part) => {
+  typePartsOf(type, module).some((part) => {
     // `Producer['transaction']` and `typeof producer.transaction`
     if (part.is === 'index') return TRANSACTION.test(part.key);
     if (part.is === 'typeof') return TRANSACTION.test(part.path.at(-1) ?? '');

@@ -1,7 +1,7 @@
 import { counted } from '../../terminal/counted.js';
-import { UNKNOWN_CLIENT } from '../coverage.js';
+import { UNKNOWN_CLIENT_ID } from '../coverage.js';
 import {
-  KEPT_PRODUCER,
+  KEPT_PRODUCER_NOTE,
   UNCHECKED,
   unsafeFixOf,
   type CheckResult,
@@ -17,7 +17,8 @@ export const uncheckedIn = ({ notes }: CheckResult): number =>
 
 /** The number of producers that stay in use after a failure. Notes with one `producerKey` count once. */
 const keptProducersIn = (notes: CheckResult['notes']): number =>
-  new Set(notes.filter(({ kind }) => kind === KEPT_PRODUCER).map((note) => note.producerKey ?? note)).size;
+  new Set(notes.filter(({ kind }) => kind === KEPT_PRODUCER_NOTE).map((note) => note.producerKey ?? note))
+    .size;
 
 const transactionsIn = (coverage: readonly FileCoverage[]): number =>
   coverage.reduce((sum, { transactions }) => sum + transactions, 0);
@@ -52,7 +53,7 @@ function problemsText({
 
 function clientTextOf({ client, api }: FileCoverage): string {
   if (api) return "the Java client's API";
-  return client === UNKNOWN_CLIENT ? 'an unidentified client' : client;
+  return client === UNKNOWN_CLIENT_ID ? 'an unidentified client' : client;
 }
 
 function clientsText(coverage: readonly FileCoverage[]): string {

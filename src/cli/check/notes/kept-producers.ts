@@ -13,7 +13,7 @@ import { asksForRecovery } from '../../../rules/no-unrecovered-producer.js';
 import type { LintedFile, SourceFile } from '../../source-file.js';
 import { recipePointer } from '../recipe-pointer.js';
 import { producerApiOf } from '../recreation.js';
-import { KEPT_PRODUCER, type Note } from '../result.js';
+import { KEPT_PRODUCER_NOTE, type Note } from '../result.js';
 
 const SEARCH_IS_CUT = ' Not every importer of this file was analysed, and one of them may recover.';
 
@@ -37,7 +37,7 @@ export const keptProducerNotes = (
     const wording = { problem: isSearchCut ? problem + SEARCH_IS_CUT : problem, help };
     const recipe = RECIPES[calledBy];
     return {
-      kind: KEPT_PRODUCER,
+      kind: KEPT_PRODUCER_NOTE,
       file: file.name,
       line: node.loc.start.line,
       message: filledIn(joined(wording), placeholdersOf(kept, realPathOf(context.cwd))),

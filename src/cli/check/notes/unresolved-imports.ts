@@ -14,7 +14,7 @@ import {
 } from '../../../analysis/project/resolution/manifest.js';
 import { installedFolderOf, isOwnPath } from '../../../analysis/project/resolution/packages.js';
 import { declaredRange } from '../../../analysis/project/resolution/project-root.js';
-import { resolveSpecifier, type Target } from '../../../analysis/project/resolution/resolver.js';
+import { resolveSpecifier, type ImportTarget } from '../../../analysis/project/resolution/resolver.js';
 import { mayCall, mentions, withoutCommentLines } from '../../../analysis/project/scan.js';
 import type { Begin } from '../../../analysis/result.js';
 import { isClientPackage } from '../../../clients/packages.js';
@@ -24,7 +24,7 @@ import { addTo, appendTo } from '../../../support/multimap.js';
 import { contextOf } from '../../source-file.js';
 import { lineOfImport, type RunFile } from '../run-file.js';
 import { UNCHECKED, type Note } from '../result.js';
-import { isMissing, unresolvedImport } from '../../../analysis/results/notes/unchecked-causes.js';
+import { isMissingImport, unresolvedImport } from '../../../analysis/results/notes/unchecked-causes.js';
 import { areInRelatedPackages, modulePathOf } from '../../../analysis/results/notes/unfollowed-calls.js';
 
 /** A file of the project that runs a transaction. */
@@ -52,7 +52,7 @@ function publishersIn(begins: readonly Begin[], root: string): Publisher[] {
 /** The publishers that an import could stand for. There are none for a relative path or a real package. */
 function possibleTargetsOf(
   specifier: string,
-  target: Target,
+  target: ImportTarget,
   file: string,
   publishers: readonly Publisher[],
 ): Publisher[] {
@@ -60,7 +60,7 @@ function possibleTargetsOf(
   if (specifier.startsWith('.')) return [];
   const inNamedPackage = publishers.filter(({ packageName }) => name !== undefined && packageName === name);
   if (target.kind !== 'package') {
-    if (!isMissing(target)) return [];
+    if (!isMissingImport(target)) return [];
     return inNamedPackage.length > 0 ? inNamedPackage : [...publishers];
   }
 
@@ -80,7 +80,7 @@ function possibleTargetsOf(
  */
 function seemsToName(
   { specifier, names = [] }: ScannedImport,
-  target: Target,
+  target: ImportTarget,
   place: RunFile,
   publisher: Publisher,
 ): boolean {
@@ -97,7 +97,7 @@ function seemsToName(
   // package of one depends on that of the other.
   const namesPackage = splitSpecifier(specifier)?.name === (packageName ?? '');
   if (!namesPackage && !areInRelatedPackages(place.file, file)) return false;
-  if (spellsPath && afterAlias !== undefined && isMissing(target)) return true;
+  if (spellsPath && afterAlias !== undefined && isMissingImport(target)) return true;
   const code = withoutCommentLines(place.source.text);
   return functions.some((name) => mayCall(code, name));
 }
@@ -105,7 +105,7 @@ function seemsToName(
 /** One note for each alias or package, at its first import, because one change resolves all of them. */
 export function unresolvedImportNotes(places: readonly RunFile[], begins: readonly Begin[]): Note[] {
   const publishersOf = onceByKey((root: string) => publishersIn(begins, root));
-  const byAlias = new Map<string, { place: RunFile; specifier: string; target: Target }[]>();
+  const byAlias = new Map<string, { place: RunFile; specifier: string; target: ImportTarget }[]>();
   for (const place of places.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
     const { file, root, source } = place;
     const settings = settingsOf(source.config.settings[SETTINGS_KEY]);

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { terminalText } from '../../../../src/cli/map/terminal.js';
+import { mapsText } from '../../../../src/cli/map/terminal.js';
 import { expectConsistent } from '../../../harness/map/consistency.js';
 import { lintedAndMapped } from '../../../harness/map/map-of.js';
 
@@ -29,7 +29,7 @@ it.each(cases)('maps $source', async ({ source, goldens }) => {
   const { map, reports } = lintedAndMapped(readFileSync(path.join(root, source), 'utf8'), file, {
     testFiles: true,
   });
-  const text = terminalText([map], { width: 90, rows: false, paint: (_, plain) => plain });
+  const text = mapsText([map], { width: 90, rows: false, paint: (_, plain) => plain });
 
   expect(map.tables.length).toBeGreaterThan(0);
   expect(map.complete).toBe(true);

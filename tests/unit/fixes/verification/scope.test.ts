@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { analyse } from '../../../../src/analysis/index.js';
 import { inserted } from '../../../../src/fixes/editing/change.js';
-import { scopeOf } from '../../../../src/fixes/verification/scope.js';
+import { verificationScopeOf } from '../../../../src/fixes/verification/scope.js';
 import { messagesOf } from '../../../harness/lint.js';
 import { sourceOf } from '../../../harness/source-of.js';
 import { afterFirstOffer } from '../../../harness/offered.js';
@@ -16,7 +16,11 @@ function selectedIn(code: string): (string | undefined)[] {
   const analysis = analyse(source);
   const resolves = analysis.findings.filter(({ kind }) => kind === 'swallowed');
   expect(resolves).not.toEqual([]);
-  return scopeOf({ resolves, change: [inserted(text.indexOf('/* here */'), 'throw 1;')] }, analysis, source)
+  return verificationScopeOf(
+    { resolves, change: [inserted(text.indexOf('/* here */'), 'throw 1;')] },
+    analysis,
+    source,
+  )
     .entryPoints.flatMap(({ node }) => (node ? [/function (\w+)/.exec(text.slice(...node.range))?.[1]] : []))
     .sort();
 }

@@ -1,7 +1,7 @@
 /* ESLint gets a suggestion's title, and `check` its whole description. */
 import { describe, expect, it } from 'vitest';
 import * as reasons from '../../../../src/fixes/applicability.js';
-import { conditionsOf, SUPERSEDED } from '../../../../src/fixes/merged-reasons.js';
+import { mergedReasonsOf, SUPERSEDED } from '../../../../src/fixes/merged-reasons.js';
 import { rules } from '../../../../src/rules/index.js';
 import { filledIn, placeholdersIn } from '../../../../src/rules/messages/diagnostics.js';
 import { titleData } from '../../../../src/rules/messages/fix-descriptions.js';
@@ -13,7 +13,7 @@ const SEE_CHECK = 'Run `kafka-transactions check` for all conditions.';
 
 function titleOf(template: string, all: readonly reasons.Applicability[], code = 'error'): string {
   const data = Object.fromEntries(placeholdersIn(template).map((name) => [name, code]));
-  const conditions = conditionsOf(reasons.weakest(...all));
+  const conditions = mergedReasonsOf(reasons.weakest(...all));
   return filledIn(template, titleData(template, { messageId: '', data, conditions }));
 }
 
@@ -91,7 +91,7 @@ it.each([
 it('does not promise that a timeout fails the call if it may go unnoticed', () => {
   const all = reasons.weakest(reasons.TIMEOUT_FAILS, reasons.MAY_DROP_RECORDS, reasons.MAY_GO_UNREPORTED);
 
-  expect(conditionsOf(all)).toEqual(reasons.MAY_GO_UNREPORTED.reasons);
+  expect(mergedReasonsOf(all)).toEqual(reasons.MAY_GO_UNREPORTED.reasons);
 });
 
 it('merges a condition about records only into another one about records', () => {
@@ -115,7 +115,7 @@ describe('with any action, any two conditions and long names', () => {
       .flatMap((first) => conditions.map((second) => [first, second]))
       .filter((pair) => {
         const title = titleOf(template, pair, 'name\n.'.repeat(100));
-        const hidesRisk = conditionsOf(reasons.weakest(...pair)).some(
+        const hidesRisk = mergedReasonsOf(reasons.weakest(...pair)).some(
           ({ risk, text, brief = text }) => risk === 'records' && !title.includes(brief),
         );
         return title.length > 200 || title.includes('\n') || (hidesRisk && !title.endsWith(SEE_CHECK));

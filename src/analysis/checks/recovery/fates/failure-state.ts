@@ -9,7 +9,7 @@ import { reachableFrom } from '../../../../support/work-list.js';
 import type { ErrorRecord } from '../../../domain/errors.js';
 import { isJoined } from '../../../domain/join.js';
 import type { Site } from '../../../domain/sites.js';
-import { Flag, hasFlag, isFunction, nameIn, shapeOf, type Term, type Value } from '../../../domain/values.js';
+import { Flag, hasFlag, isCallable, nameIn, shapeOf, type Term, type Value } from '../../../domain/values.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import { minimumOf } from '../../../engine/operators.js';
 
@@ -44,7 +44,7 @@ function sidesOfComparison(test: Term): [measured: Value | undefined, limit: Val
 function isOpaque(interpreter: Interpreter, value: Value): boolean {
   const callee = value.kind === 'term' && value.op === 'call' ? value.args[0] : undefined;
   if (!callee) return isJoined(value);
-  return isFunction(callee) || nameIn(callee, 'function') !== undefined || interpreter.isLazy(callee);
+  return isCallable(callee) || nameIn(callee, 'function') !== undefined || interpreter.isLazy(callee);
 }
 
 export class FailureState {

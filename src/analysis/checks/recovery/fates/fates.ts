@@ -32,7 +32,7 @@ import {
   eventsAfter,
   silenceReasonFor,
   holderCallsAfter,
-  isTested,
+  isWriteTested,
   possibleExitAfter,
   recoveryOf,
 } from './path-effects.js';
@@ -253,7 +253,7 @@ export class Fates {
   /** Whether a failure sets a flag such as `hasFailed`, or stores its error, and some code tests that. */
   #setsTestedFlag(origin: ErrorOrigin): boolean {
     return this.effectsOf(origin).some(
-      (effect) => storesFlagOrError(effect) && isTested(this.interpreter, effect.site),
+      (effect) => storesFlagOrError(effect) && isWriteTested(this.interpreter, effect.site),
     );
   }
 

@@ -61,7 +61,7 @@ export function eventsAfter(interpreter: Interpreter, origin: ErrorOrigin): Reac
 }
 
 /** Whether some code may test what a write has stored. */
-export const isTested = ({ project }: Interpreter, { at }: Site): boolean =>
+export const isWriteTested = ({ project }: Interpreter, { at }: Site): boolean =>
   mayBeTested(at, project.moduleOf(at.file)?.functions ?? []);
 
 /**

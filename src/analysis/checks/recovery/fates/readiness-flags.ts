@@ -15,7 +15,7 @@ import type { Value } from '../../../domain/values.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import type { Observer } from '../../../kafka/events.js';
 import { isBefore } from '../../queries/report-sites.js';
-import { isTested } from './path-effects.js';
+import { isWriteTested } from './path-effects.js';
 
 /** Its answers are final once all entry points have run. */
 export class ReadinessFlags implements Observer {
@@ -44,7 +44,7 @@ export class ReadinessFlags implements Observer {
         entrySiteOf(store) === entrySiteOf(connect) &&
         isBefore(connect, store) &&
         !this.#afterFailure.get(connect)?.has(store) &&
-        isTested(this.interpreter, store),
+        isWriteTested(this.interpreter, store),
     );
   }
 }

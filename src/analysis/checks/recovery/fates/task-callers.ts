@@ -7,7 +7,7 @@
  *   tasks.error(() => renew());
  */
 import { oncePer } from '../../../../support/memoize.js';
-import { contains } from '../../../domain/sites.js';
+import { encloses } from '../../../domain/sites.js';
 import type { IrFunction, IrModule } from '../../../ir/instructions.js';
 import { allInstructionsOf, calleeNameOf, instructionsOf } from '../../../ir/uses.js';
 import { relevanceOf } from '../../../selection/relevance.js';
@@ -42,7 +42,7 @@ export const recoveringTaskCallerIn = oncePer((module: IrModule): IrFunction | u
     (call) => calleeNameOf(call) === 'error' || additions.some(({ at }) => at.start === call.at.start),
   );
   const getsError = (fn: IrFunction): boolean =>
-    listening.some(({ at }) => contains(at, fn.at)) ||
+    listening.some(({ at }) => encloses(at, fn.at)) ||
     additions.some((call) => call.isAwaited && allInstructionsOf(fn).includes(call));
   // A function that adds a task is no recovery, even if its name is in both sets.
   const recovers = (fn: IrFunction): boolean =>

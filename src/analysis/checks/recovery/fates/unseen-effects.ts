@@ -29,7 +29,7 @@ import { reactionsTo } from '../../../engine/errors/reactions.js';
 import { instructionsOf, isCalledForEffect } from '../../../ir/uses.js';
 import type { Observer } from '../../../kafka/events.js';
 import { functionAround } from '../../queries/report-sites.js';
-import { isTested } from './path-effects.js';
+import { isWriteTested } from './path-effects.js';
 
 /** Whether unknown code has made a function from the caller's callback, as `once(callback)` does. */
 const wrapsCallback = (callee: Value): boolean =>
@@ -181,7 +181,7 @@ export class UnseenEffects {
   #areResponse(stores: readonly Reaction[]): boolean {
     const constants = stores.map(({ value }) => (value?.kind === 'constant' ? value.value : undefined));
     return (
-      stores.every(({ site }) => this.#requestWrites.has(site) && !isTested(this.interpreter, site)) &&
+      stores.every(({ site }) => this.#requestWrites.has(site) && !isWriteTested(this.interpreter, site)) &&
       constants.some(isHttpErrorStatus) &&
       !constants.some((value) => String(value) === 'true' || String(value) === 'false')
     );

@@ -5,20 +5,20 @@ import {
   declaredBy,
   expressionOf,
   identifier,
-  nameOf,
+  identifierOf,
   nodeAt,
-  resultOf,
+  returnedBy,
   rewrite,
   variable,
-  type Node,
-  type Rewrite,
+  type AstNode,
+  type NodeRewrite,
 } from './nodes.js';
 
 /**
  * Turns a generator function into the `async` function that it was compiled from. Undefined for any other
  * node.
  */
-export function asAsyncFunction(node: Node | undefined): TSESTree.FunctionExpression | undefined {
+export function asAsyncFunction(node: AstNode | undefined): TSESTree.FunctionExpression | undefined {
   if (node?.type !== T.FunctionExpression || !node.generator) {
     return undefined;
   }
@@ -37,13 +37,13 @@ export function asAsyncFunction(node: Node | undefined): TSESTree.FunctionExpres
  * `function (a) { return inner.apply(this, arguments); }` passes on `[a, ...rest]` instead, since the engine
  * does not know `arguments`.
  */
-export const restoreArguments: Rewrite = (node) => {
+export const restoreArguments: NodeRewrite = (node) => {
   if (node.type !== T.FunctionExpression && node.type !== T.FunctionDeclaration) {
     return undefined;
   }
-  const call = resultOf(node);
-  const isForwarding = nameOf(argumentsOf(call, 'apply')[1]) === 'arguments';
-  if (call?.type !== T.CallExpression || !isForwarding || !node.params.every(nameOf)) {
+  const call = returnedBy(node);
+  const isForwarding = identifierOf(argumentsOf(call, 'apply')[1]) === 'arguments';
+  if (call?.type !== T.CallExpression || !isForwarding || !node.params.every(identifierOf)) {
     return undefined;
   }
   const argument = identifier(call, 'arguments');
@@ -57,14 +57,14 @@ export const restoreArguments: Rewrite = (node) => {
  * Babel's `function _f() { _f = async function () {}; return _f.apply(…); }` need not replace itself, so `_f`
  * becomes a local variable.
  */
-export const restoreSelfReplacement: Rewrite = (node) => {
+export const restoreSelfReplacement: NodeRewrite = (node) => {
   const [first] = node.type === T.FunctionDeclaration ? node.body.body : [];
   const replacement = expressionOf(first);
   if (node.type !== T.FunctionDeclaration || replacement?.type !== T.AssignmentExpression) {
     return undefined;
   }
-  const name = nameOf(node.id);
-  if (name?.startsWith('_') && nameOf(replacement.left) === name && 'async' in replacement.right) {
+  const name = identifierOf(node.id);
+  if (name?.startsWith('_') && identifierOf(replacement.left) === name && 'async' in replacement.right) {
     Object.assign(node.body.body, [variable(replacement, name, replacement.right)]);
   }
   return undefined;
@@ -74,16 +74,16 @@ export const restoreSelfReplacement: Rewrite = (node) => {
  * `f() { return __awaiter(this, void 0, void 0, function* () { yield x; }); }` becomes
  * `async f() { await x; }`.
  */
-export const restoreAsync: Rewrite = (node) => {
+export const restoreAsync: NodeRewrite = (node) => {
   if (!('generator' in node)) return undefined;
-  const inner = asAsyncFunction(argumentsOf(resultOf(node), '__awaiter', '__async').at(-1));
+  const inner = asAsyncFunction(argumentsOf(returnedBy(node), '__awaiter', '__async').at(-1));
   if (!inner) return undefined;
   const { body, params } = inner;
   // A generator cannot use `super`, so tsc declares `_super` before it.
   const before = node.body?.type === T.BlockStatement ? node.body.body.slice(0, -1) : [];
   const kept = before.filter((statement) => declaredBy(statement).name !== '_super');
   if (kept.length < before.length) {
-    rewrite(body, (child) => (nameOf(child) === '_super' ? nodeAt(child, T.Super, {}) : undefined));
+    rewrite(body, (child) => (identifierOf(child) === '_super' ? nodeAt(child, T.Super, {}) : undefined));
   }
   body.body.unshift(...kept);
   return Object.assign(node, { async: true, body, params: params.length > 0 ? params : node.params });
@@ -93,10 +93,10 @@ export const restoreAsync: Rewrite = (node) => {
  * `try { for (it = __asyncValues(list); …) { const item = …; … } } …` becomes
  * `for await (const item of list) { … }`.
  */
-export const restoreForAwait: Rewrite = (node) => {
+export const restoreForAwait: NodeRewrite = (node) => {
   const loop = node.type === T.TryStatement ? node.block.body[0] : undefined;
   if (loop?.type !== T.ForStatement || !loop.init || loop.body.type !== T.BlockStatement) return undefined;
-  const lists: Node[] = [];
+  const lists: AstNode[] = [];
   rewrite(loop.init, (child) => void lists.push(...argumentsOf(child, '__asyncValues', '__forAwait')));
   const statements = loop.body.body;
   const left = statements.slice(0, 3).find((statement) => statement.type === T.VariableDeclaration);

@@ -9,25 +9,25 @@ import { helperOf } from './helper-names.js';
 import {
   argumentsOf,
   identifier,
-  nameOf,
+  identifierOf,
   nodeAt,
   propertyOf,
   rewrite,
   stringOf,
-  type Node,
+  type AstNode,
 } from './nodes.js';
 
-const elementsOf = (list: Node | undefined): Node[] =>
+const elementsOf = (list: AstNode | undefined): AstNode[] =>
   list?.type === T.ArrayExpression ? list.elements.filter((element) => element !== null) : [];
 
 /** What `emitDecoratorMetadata` has recorded under a key. */
-const metadataIn = (list: readonly Node[], key: string): Node | undefined =>
+const metadataIn = (list: readonly AstNode[], key: string): AstNode | undefined =>
   list
     .map((decorator) => argumentsOf(decorator, '__metadata', '__decorateMetadata'))
     .find(([name]) => stringOf(name) === key)?.[1];
 
 /** Declares the class of an injected field or parameter. */
-function annotate(target: Node | undefined, recorded: Node | undefined): void {
+function annotate(target: AstNode | undefined, recorded: AstNode | undefined): void {
   // For a class that it cannot resolve, tsc writes
   // `typeof (_a = typeof Bus !== "undefined" && Bus) === "function" ? _a : Object`.
   let typeName = recorded;
@@ -42,7 +42,7 @@ function annotate(target: Node | undefined, recorded: Node | undefined): void {
   Object.assign(target, { typeAnnotation: nodeAt(typeName, T.TSTypeAnnotation, { typeAnnotation }) });
 }
 
-function decorate(owner: ClassNode, name: string | undefined, list: readonly Node[]): void {
+function decorate(owner: ClassNode, name: string | undefined, list: readonly AstNode[]): void {
   const members = owner.body.body;
   const named = (wanted: string): TSESTree.ClassElement | undefined =>
     members.find((member) => 'key' in member && staticName(member.key, member.computed) === wanted);
@@ -69,11 +69,11 @@ function decorate(owner: ClassNode, name: string | undefined, list: readonly Nod
 /** A call that applies decorators. */
 interface Application {
   /** The array of decorators, or the variable that holds it. */
-  readonly list: Node | undefined;
+  readonly list: AstNode | undefined;
   /** The name of the member; undefined for a class. */
-  readonly key?: Node | undefined;
+  readonly key?: AstNode | undefined;
   /** What is left of the call. */
-  readonly result?: Node | undefined;
+  readonly result?: AstNode | undefined;
 }
 
 function applicationOf(call: TSESTree.CallExpression): Application | undefined {
@@ -104,30 +104,34 @@ function applicationOf(call: TSESTree.CallExpression): Application | undefined {
 const LIST_VARIABLE = /_dec(?:orators)?_?\d*$/;
 
 /** A field's initial value: tsc's third argument, or esbuild's fourth, whose second is a number. */
-function initialValueIn(call: TSESTree.CallExpression): Node {
+function initialValueIn(call: TSESTree.CallExpression): AstNode {
   const [, second, third, fourth] = call.arguments;
   return (second?.type === T.Literal ? fourth : third) ?? identifier(call, 'undefined');
 }
 
 export function restoreDecorators(program: TSESTree.Program): void {
   const classes: ClassNode[] = [];
-  const lists = new Map<string | undefined, Node>();
+  const lists = new Map<string | undefined, AstNode>();
   const applications: (Application & { readonly start: number })[] = [];
 
   /** Records a call that applies decorators, and gives what replaces it. */
-  function takeCall(call: TSESTree.CallExpression): Node | undefined {
+  function takeCall(call: TSESTree.CallExpression): AstNode | undefined {
     if (helperOf(call) === '__runInitializers') return initialValueIn(call);
     const found = applicationOf(call);
     if (!found) return undefined;
-    applications.push({ ...found, list: lists.get(nameOf(found.list)) ?? found.list, start: call.range[0] });
+    applications.push({
+      ...found,
+      list: lists.get(identifierOf(found.list)) ?? found.list,
+      start: call.range[0],
+    });
     return found.result ?? identifier(call, 'undefined');
   }
 
   rewrite(program, (node) => {
     if (node.type === T.ClassDeclaration || node.type === T.ClassExpression) {
       classes.push(node);
-    } else if (node.type === T.AssignmentExpression && LIST_VARIABLE.test(nameOf(node.left) ?? '')) {
-      lists.set(nameOf(node.left), node.right);
+    } else if (node.type === T.AssignmentExpression && LIST_VARIABLE.test(identifierOf(node.left) ?? '')) {
+      lists.set(identifierOf(node.left), node.right);
     } else if (node.type === T.MethodDefinition && node.key.type === T.SequenceExpression) {
       // The lists may be evaluated in a key: `[(_run_dec = [retry], "run")]() {}`.
       Object.assign(node, { key: node.key.expressions.at(-1) });

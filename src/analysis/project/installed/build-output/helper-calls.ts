@@ -14,36 +14,37 @@ import {
   isVoid,
   propertyOf,
   member,
-  nameOf,
+  identifierOf,
   nodeAt,
-  resultOf,
+  returnedBy,
   stringOf,
-  type Node,
-  type Rewrite,
+  type AstNode,
+  type NodeRewrite,
 } from './nodes.js';
 
 /** A private field is compiled to a WeakMap, whose name now serves as the field's. */
-function privateField(at: Node, first: Node, second: Node): Node {
+function privateField(at: AstNode, first: AstNode, second: AstNode): AstNode {
   // Babel and Oxc pass the map first. Its name starts with `_`, as in `_count`, but `_this` is an object.
-  const isMapFirst = /^_(?!this)/.test(nameOf(first) ?? '') && /^(?!_)|^_this/.test(nameOf(second) ?? '');
+  const isMapFirst =
+    /^_(?!this)/.test(identifierOf(first) ?? '') && /^(?!_)|^_this/.test(identifierOf(second) ?? '');
   const [object, map] = isMapFirst ? [second, first] : [first, second];
-  return member(at, object, nodeAt(map, T.PrivateIdentifier, { name: nameOf(map) }));
+  return member(at, object, nodeAt(map, T.PrivateIdentifier, { name: identifierOf(map) }));
 }
 
-const initialisation = (at: Node, object: Node, map: Node, value: Node | undefined): Node =>
+const initialisation = (at: AstNode, object: AstNode, map: AstNode, value: AstNode | undefined): AstNode =>
   value && !isVoid(value) ? assignment(at, privateField(at, object, map), value) : object;
 
-const accessorCall = (at: Node, accessor: Node, args: readonly (Node | undefined)[]): Node =>
+const accessorCall = (at: AstNode, accessor: AstNode, args: readonly (AstNode | undefined)[]): AstNode =>
   nodeAt(at, T.CallExpression, {
     callee: member(at, accessor, nodeAt(at, T.Literal, { value: 'call' })),
     arguments: args,
   });
 
 /** tsc keeps a static private field in the `value` of an object. */
-const staticField = (at: Node, holder: Node): Node =>
+const staticField = (at: AstNode, holder: AstNode): AstNode =>
   member(at, holder, nodeAt(at, T.Literal, { value: 'value' }));
 
-const spread = (at: Node, parts: readonly Node[]): Node =>
+const spread = (at: AstNode, parts: readonly AstNode[]): AstNode =>
   nodeAt(at, T.ObjectExpression, {
     properties: parts.flatMap((argument) =>
       argument.type === T.ObjectExpression
@@ -53,7 +54,7 @@ const spread = (at: Node, parts: readonly Node[]): Node =>
   });
 
 /** `__rest(object, ['a'])` becomes `(({ ...rest }) => rest)(object)`. */
-function restOf(at: Node, object: Node): Node {
+function restOf(at: AstNode, object: AstNode): AstNode {
   const argument = identifier(at, 'rest');
   const pattern = nodeAt(at, T.ObjectPattern, { properties: [nodeAt(at, T.RestElement, { argument })] });
   const callee = nodeAt(at, T.ArrowFunctionExpression, {
@@ -68,58 +69,58 @@ function restOf(at: Node, object: Node): Node {
 type Call = TSESTree.CallExpression;
 
 /** `import('x')` in CommonJS is `Promise.resolve().then(() => require('x'))`. */
-function restoreDynamicImport(call: Call, callback: Node): Node | undefined {
-  const loaded = helperOf(calledMethod(call)?.receiver) === 'resolve' ? resultOf(callback) : undefined;
+function restoreDynamicImport(call: Call, callback: AstNode): AstNode | undefined {
+  const loaded = helperOf(calledMethod(call)?.receiver) === 'resolve' ? returnedBy(callback) : undefined;
   return loaded && requiredSpecifier(loaded) !== undefined ? loaded : undefined;
 }
 
 /** `Object.assign({}, a, b)` becomes `{ ...a, ...b }`. */
-function restoreObjectAssign(call: Call, target: Node): Node | undefined {
+function restoreObjectAssign(call: Call, target: AstNode): AstNode | undefined {
   const isSpread =
-    nameOf(calledMethod(call)?.receiver) === 'Object' &&
+    identifierOf(calledMethod(call)?.receiver) === 'Object' &&
     target.type === T.ObjectExpression &&
     call.arguments.every(({ type }) => type !== T.SpreadElement);
   return isSpread ? spread(call, call.arguments) : undefined;
 }
 
-const publicField = (at: Node, object: Node, key: Node, value: Node | undefined): Node =>
+const publicField = (at: AstNode, object: AstNode, key: AstNode, value: AstNode | undefined): AstNode =>
   value && !isVoid(value) ? assignment(at, member(at, object, key), value) : object;
 
 /** With `useDefineForClassFields`, tsc defines each field in the constructor. */
 function restoreDefinedField(
   call: Call,
-  object: Node,
-  key: Node,
-  descriptor: Node | undefined,
-): Node | undefined {
+  object: AstNode,
+  key: AstNode,
+  descriptor: AstNode | undefined,
+): AstNode | undefined {
   const value = object.type === T.ThisExpression ? propertyOf(descriptor, 'value') : undefined;
   return value && publicField(call, object, key, value);
 }
 
 /** tsc names the kind of a private member: "f" for a field, "m" for a method and "a" for an accessor. */
-function restoreTscPrivateRead(call: Call, object: Node, map: Node): Node {
+function restoreTscPrivateRead(call: Call, object: AstNode, map: AstNode): AstNode {
   const [, , kind, holder] = call.arguments;
   if (!holder) return privateField(call, object, map);
   if (stringOf(kind) === 'm') return holder;
   return stringOf(kind) === 'a' ? accessorCall(call, holder, [object]) : staticField(call, holder);
 }
 
-function restoreTscPrivateWrite(call: Call, object: Node, map: Node): Node {
+function restoreTscPrivateWrite(call: Call, object: AstNode, map: AstNode): AstNode {
   const [, , value, kind, holder] = call.arguments;
   if (holder && stringOf(kind) === 'a') return accessorCall(call, holder, [object, value]);
   return assignment(call, holder ? staticField(call, holder) : privateField(call, object, map), value);
 }
 
 /** tsc initialises `#count` of `Queue` with `_Queue_count.set(this, 0)`. */
-function restoreTscPrivateInitialisation(call: Call, object: Node): Node | undefined {
+function restoreTscPrivateInitialisation(call: Call, object: AstNode): AstNode | undefined {
   const map = calledMethod(call)?.receiver;
-  if (!map || object.type !== T.ThisExpression || !/^_[A-Z][\w$]*_[\w$]+$/.test(nameOf(map) ?? '')) {
+  if (!map || object.type !== T.ThisExpression || !/^_[A-Z][\w$]*_[\w$]+$/.test(identifierOf(map) ?? '')) {
     return undefined;
   }
   return initialisation(call, object, map, call.arguments[1]);
 }
 
-function restoreCall(call: Call): Node | undefined {
+function restoreCall(call: Call): AstNode | undefined {
   if (!call.arguments[0]) return undefined;
   const [first, second = first, third, fourth] = call.arguments;
   switch (helperOf(call)) {
@@ -171,7 +172,7 @@ function restoreCall(call: Call): Node | undefined {
   }
 }
 
-export const restoreHelperCall: Rewrite = (node) => {
+export const restoreHelperCall: NodeRewrite = (node) => {
   // `(0, module_1.name)()` calls an import without a receiver.
   if (node.type === T.SequenceExpression) {
     return node.expressions.length === 2 && node.expressions[0]?.type === T.Literal

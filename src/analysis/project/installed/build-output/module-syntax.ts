@@ -9,15 +9,15 @@ import {
   expressionOf,
   identifier,
   isVoid,
-  nameOf,
+  identifierOf,
   nodeAt,
   propertiesOf,
   propertyOf,
-  resultOf,
+  returnedBy,
   rewrite,
   stringOf,
   variable,
-  type Node,
+  type AstNode,
 } from './nodes.js';
 
 /**
@@ -30,25 +30,25 @@ const MODULE_VARIABLE = /^import_|^_|_\d+$/;
 const HELPER_MODULE = /^@[\w-]+\/(?:runtime\/)?helpers\//;
 
 /** The `name` of `exports.name`. */
-const exportNameOf = (node: Node): string | undefined =>
-  node.type === T.MemberExpression && nameOf(node.object) === 'exports' ? memberName(node) : undefined;
+const exportNameOf = (node: AstNode): string | undefined =>
+  node.type === T.MemberExpression && identifierOf(node.object) === 'exports' ? memberName(node) : undefined;
 
 /** The value that a statement assigns to `module.exports`. */
-function wholeExportOf(node: Node | undefined): Node | undefined {
+function wholeExportOf(node: AstNode | undefined): AstNode | undefined {
   return node?.type === T.AssignmentExpression && pathOf(node.left).join('.') === 'module.exports'
     ? node.right
     : undefined;
 }
 
 /** tsc starts a file with `exports.a = exports.b = void 0`. */
-const isPlaceholder = (node: Node): boolean =>
+const isPlaceholder = (node: AstNode): boolean =>
   node.type === T.AssignmentExpression &&
   exportNameOf(node.left) !== undefined &&
   (isVoid(node.right) || isPlaceholder(node.right));
 
 interface Getter {
   readonly name: string | undefined;
-  readonly getter: Node | undefined;
+  readonly getter: AstNode | undefined;
 }
 
 class ModuleSyntax {
@@ -60,8 +60,8 @@ class ModuleSyntax {
   readonly #required = new Map<string | undefined, string>();
   /** The same, including the variables that stay as they are. */
   readonly #modules = new Map<string | undefined, string>();
-  readonly #exports = new Map<string, Node>();
-  readonly #declarations: Node[] = [];
+  readonly #exports = new Map<string, AstNode>();
+  readonly #declarations: AstNode[] = [];
 
   /**
    * @param table - The variable in which esbuild collects the exports. Undefined for tsc, which assigns to
@@ -71,7 +71,7 @@ class ModuleSyntax {
     private readonly program: TSESTree.Program,
     private readonly table: string | undefined,
   ) {
-    rewrite(program, (node) => void this.#taken.add(nameOf(node)));
+    rewrite(program, (node) => void this.#taken.add(identifierOf(node)));
   }
 
   /**
@@ -87,7 +87,7 @@ class ModuleSyntax {
     return local;
   }
 
-  #import(at: Node, specifier: string, localName: string, name?: string): void {
+  #import(at: AstNode, specifier: string, localName: string, name?: string): void {
     const local = identifier(at, localName);
     const binding =
       name === undefined
@@ -97,7 +97,7 @@ class ModuleSyntax {
     this.#declarations.push(nodeAt(at, T.ImportDeclaration, { source, specifiers: [binding] }));
   }
 
-  #exportAll(at: Node, specifier: string, name?: string): void {
+  #exportAll(at: AstNode, specifier: string, name?: string): void {
     const source = nodeAt(at, T.Literal, { value: specifier });
     this.#declarations.push(
       nodeAt(at, T.ExportAllDeclaration, { source, exported: name && identifier(at, name) }),
@@ -108,42 +108,43 @@ class ModuleSyntax {
    * The specifier of the module in `Object.keys(module).forEach(…)`, if that loop copies to `exports`. Babel
    * and Rollup write `export *` so.
    */
-  #copiedModule(call: Node): string | undefined {
+  #copiedModule(call: AstNode): string | undefined {
     const [loop] = argumentsOf(call, 'forEach');
     const [source] = argumentsOf(calledMethod(call)?.receiver, 'keys');
     const names = new Set<string | undefined>();
     if (loop && source) {
-      rewrite(loop, (node) => void names.add(nameOf(node)));
+      rewrite(loop, (node) => void names.add(identifierOf(node)));
     }
-    return names.has('exports') ? this.#modules.get(nameOf(source)) : undefined;
+    return names.has('exports') ? this.#modules.get(identifierOf(source)) : undefined;
   }
 
   /** The getters in `Object.defineProperty(exports, 'a', { get })` or `__export(exports, { a: () => a })`. */
-  #gettersDefinedBy(call: Node, helperArgs: readonly Node[]): Getter[] {
+  #gettersDefinedBy(call: AstNode, helperArgs: readonly AstNode[]): Getter[] {
     const [target, key, descriptor] = argumentsOf(call, 'defineProperty');
-    if (nameOf(target) === 'exports') return [{ name: stringOf(key), getter: propertyOf(descriptor, 'get') }];
+    if (identifierOf(target) === 'exports')
+      return [{ name: stringOf(key), getter: propertyOf(descriptor, 'get') }];
 
     const [table, getters] = helperArgs;
-    if (nameOf(table) !== (this.table ?? 'exports')) return [];
+    if (identifierOf(table) !== (this.table ?? 'exports')) return [];
     return propertiesOf(getters).map(({ key, value }) => ({ name: staticName(key, false), getter: value }));
   }
 
   /** Records a call that exports something. False for any other node. */
-  #takeExportCall(call: Node): boolean {
+  #takeExportCall(call: AstNode): boolean {
     const args = argumentsOf(call, '__exportStar', '__reExport', '__export', '_export');
     const [star = this.#copiedModule(call)] = args.flatMap((argument) => requiredSpecifier(argument) ?? []);
     if (star !== undefined) this.#exportAll(call, star);
 
     const getters = this.#gettersDefinedBy(call, args);
     for (const { name, getter } of getters) {
-      const value = resultOf(getter);
+      const value = returnedBy(getter);
       if (name !== undefined && value) this.#exports.set(name, value);
     }
     return star !== undefined || getters.length > 0;
   }
 
   /** Records a statement such as `const bus_1 = require('./bus')`. True if an `import` replaces it. */
-  #takeRequire(statement: Node): boolean {
+  #takeRequire(statement: AstNode): boolean {
     const { name: declared, init } = declaredBy(statement);
     // SWC writes `const _bus = _export_star(require('./bus'), exports)`.
     const [starred] = argumentsOf(init, '__exportStar');
@@ -160,7 +161,7 @@ class ModuleSyntax {
   }
 
   /** Records the imports and exports of a top-level statement, and gives what is left of it. */
-  #take(statement: Node): Node[] {
+  #take(statement: AstNode): AstNode[] {
     if (this.#takeRequire(statement)) return [];
     const node = expressionOf(statement);
     if (!node) return [statement];
@@ -172,7 +173,7 @@ class ModuleSyntax {
     if (node.type !== T.AssignmentExpression) return [statement];
     const name = exportNameOf(node.left);
     if (name === undefined || this.#exports.has(name)) return [statement];
-    const value = nameOf(node.right);
+    const value = identifierOf(node.right);
     const isDeclared = value !== undefined && (value === name || name === 'default');
     const local = isDeclared ? value : this.#localFor('exports', name);
     this.#locals.set(`exports.${name}`, local);
@@ -181,9 +182,9 @@ class ModuleSyntax {
   }
 
   /** Replaces `exports.name` and `module_1.name` with variables, and declares those on first use. */
-  readonly #asVariable = (node: Node): Node | undefined => {
+  readonly #asVariable = (node: AstNode): AstNode | undefined => {
     if (node.type !== T.MemberExpression) return undefined;
-    const [owner, name] = [nameOf(node.object), memberName(node)];
+    const [owner, name] = [identifierOf(node.object), memberName(node)];
     const specifier = this.#required.get(owner);
     const isExport = owner === 'exports' && this.table === undefined;
     if (owner === undefined || name === undefined || (specifier === undefined && !isExport)) return undefined;
@@ -199,7 +200,7 @@ class ModuleSyntax {
     return identifier(node, local);
   };
 
-  statements(self: string): Node[] {
+  statements(self: string): AstNode[] {
     const { program } = this;
     const body = program.body
       .flatMap((statement) => this.#take(statement))
@@ -228,9 +229,11 @@ class ModuleSyntax {
 export function restoreModuleSyntax(program: TSESTree.Program, self: string): void {
   const expressions = program.body.map(expressionOf);
   const whole = expressions.map(wholeExportOf).findLast((value) => value !== undefined);
-  const table = nameOf(argumentsOf(whole, '__toCommonJS')[0]);
+  const table = identifierOf(argumentsOf(whole, '__toCommonJS')[0]);
   const isCompiled = whole
     ? table !== undefined
-    : expressions.some((expression) => nameOf(argumentsOf(expression, 'defineProperty')[0]) === 'exports');
+    : expressions.some(
+        (expression) => identifierOf(argumentsOf(expression, 'defineProperty')[0]) === 'exports',
+      );
   if (isCompiled) Object.assign(program, { body: new ModuleSyntax(program, table).statements(self) });
 }

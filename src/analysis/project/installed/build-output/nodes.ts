@@ -3,55 +3,55 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/e
 import { isNode } from '../../../../support/syntax/walk.js';
 import { helperOf } from './helper-names.js';
 
-export type Node = TSESTree.Node;
+export type AstNode = TSESTree.Node;
 
 /** A new node at the position of another. It needs only the fields that the lowering reads. */
 export const nodeAt = <Type extends T>(
-  { range, loc }: Node,
+  { range, loc }: AstNode,
   type: Type,
-  fields: Partial<Record<keyof Extract<Node, { type: Type }>, unknown>>,
-): Extract<Node, { type: Type }> =>
-  ({ ...fields, type, range, loc }) as unknown as Extract<Node, { type: Type }>;
+  fields: Partial<Record<keyof Extract<AstNode, { type: Type }>, unknown>>,
+): Extract<AstNode, { type: Type }> =>
+  ({ ...fields, type, range, loc }) as unknown as Extract<AstNode, { type: Type }>;
 
-export const identifier = (at: Node, name: string): Node => nodeAt(at, T.Identifier, { name });
+export const identifier = (at: AstNode, name: string): AstNode => nodeAt(at, T.Identifier, { name });
 
-export const assignment = (at: Node, left: Node, right = identifier(at, 'undefined')): Node =>
+export const assignment = (at: AstNode, left: AstNode, right = identifier(at, 'undefined')): AstNode =>
   nodeAt(at, T.AssignmentExpression, { operator: '=', left, right });
 
-export const member = (at: Node, object: Node | undefined, property: Node): Node =>
+export const member = (at: AstNode, object: AstNode | undefined, property: AstNode): AstNode =>
   nodeAt(at, T.MemberExpression, { object, property, computed: property.type !== T.PrivateIdentifier });
 
-export const variable = (at: Node, name: string, init?: Node): Node =>
+export const variable = (at: AstNode, name: string, init?: AstNode): AstNode =>
   nodeAt(at, T.VariableDeclaration, {
     kind: 'var',
     declarations: [nodeAt(at, T.VariableDeclarator, { id: identifier(at, name), init })],
   });
 
-export const nameOf = (node: Node | null | undefined): string | undefined =>
+export const identifierOf = (node: AstNode | null | undefined): string | undefined =>
   node?.type === T.Identifier ? node.name : undefined;
 
-export const stringOf = (node: Node | undefined): string | undefined =>
+export const stringOf = (node: AstNode | undefined): string | undefined =>
   node?.type === T.Literal && typeof node.value === 'string' ? node.value : undefined;
 
-export const isVoid = (node: Node): boolean => node.type === T.UnaryExpression && node.operator === 'void';
+export const isVoid = (node: AstNode): boolean => node.type === T.UnaryExpression && node.operator === 'void';
 
-export const expressionOf = (node: Node | undefined): Node | undefined =>
+export const expressionOf = (node: AstNode | undefined): AstNode | undefined =>
   node?.type === T.ExpressionStatement ? node.expression : undefined;
 
 /** The variable of a statement that declares exactly one. */
-export function declaredBy(statement: Node): { name?: string | undefined; init?: Node | undefined } {
+export function declaredBy(statement: AstNode): { name?: string | undefined; init?: AstNode | undefined } {
   const [only, other] = statement.type === T.VariableDeclaration ? statement.declarations : [];
-  return only && !other ? { name: nameOf(only.id), init: only.init ?? undefined } : {};
+  return only && !other ? { name: identifierOf(only.id), init: only.init ?? undefined } : {};
 }
 
-export const propertiesOf = (node: Node | undefined): TSESTree.Property[] =>
+export const propertiesOf = (node: AstNode | undefined): TSESTree.Property[] =>
   node?.type === T.ObjectExpression ? node.properties.filter((property) => property.type === T.Property) : [];
 
-export const propertyOf = (node: Node | undefined, name: string): Node | undefined =>
-  propertiesOf(node).find(({ key }) => nameOf(key) === name)?.value;
+export const propertyOf = (node: AstNode | undefined, name: string): AstNode | undefined =>
+  propertiesOf(node).find(({ key }) => identifierOf(key) === name)?.value;
 
 /** What a function returns in its last statement. */
-export function resultOf(node: Node | undefined): Node | undefined {
+export function returnedBy(node: AstNode | undefined): AstNode | undefined {
   if (!node || !('generator' in node) || !node.body) return undefined;
   if (node.body.type !== T.BlockStatement) return node.body;
   const last = node.body.body.at(-1);
@@ -59,17 +59,17 @@ export function resultOf(node: Node | undefined): Node | undefined {
 }
 
 /** The arguments of a call of one of these helpers; none for any other node. */
-export const argumentsOf = (node: Node | undefined, ...helpers: string[]): readonly Node[] =>
+export const argumentsOf = (node: AstNode | undefined, ...helpers: string[]): readonly AstNode[] =>
   node?.type === T.CallExpression && helpers.includes(helperOf(node) ?? '') ? node.arguments : [];
 
 /** Gives the replacement of a node, or undefined to keep it. */
-export type Rewrite = (node: Node) => Node | undefined;
+export type NodeRewrite = (node: AstNode) => AstNode | undefined;
 
 /**
  * Rewrites a tree in place, children first. The names of properties are left out, so each identifier is a
  * variable or a label.
  */
-export function rewrite(node: Node, replace: Rewrite, enters?: (node: Node) => boolean): Node {
+export function rewrite(node: AstNode, replace: NodeRewrite, enters?: (node: AstNode) => boolean): AstNode {
   if (enters?.(node) === false) return node;
   const fields = node as unknown as Record<string, unknown>;
   for (const key in fields) {

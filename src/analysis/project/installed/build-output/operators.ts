@@ -1,12 +1,12 @@
 /* Restores `?.` and `??`, which the analysis tells apart from a test that the author wrote. */
 import { AST_NODE_TYPES as T } from '../../../../support/syntax/estree.js';
 import { pathOf } from '../../../ir/names.js';
-import { isVoid, nameOf, nodeAt, type Node, type Rewrite } from './nodes.js';
+import { isVoid, identifierOf, nodeAt, type AstNode, type NodeRewrite } from './nodes.js';
 
 /**
  * The `x` of esbuild's `x == null`, or of tsc's `x === null || x === void 0`; likewise for their negations.
  */
-function comparedWithNull(test: Node, operator: '==' | '!='): Node | undefined {
+function comparedWithNull(test: AstNode, operator: '==' | '!='): AstNode | undefined {
   const isPair =
     test.type === T.LogicalExpression &&
     test.operator === (operator === '==' ? '||' : '&&') &&
@@ -23,30 +23,32 @@ function comparedWithNull(test: Node, operator: '==' | '!='): Node | undefined {
  * Puts `value?.` in the place of the variable at the start of a chain. False if the chain starts with
  * something else.
  */
-function startChainWith(link: Node, name: string, value: Node): boolean {
+function startChainWith(link: AstNode, name: string, value: AstNode): boolean {
   if (link.type !== T.MemberExpression && link.type !== T.CallExpression) return false;
   const [key, inner] = link.type === T.MemberExpression ? ['object', link.object] : ['callee', link.callee];
-  if (nameOf(inner) !== name) return startChainWith(inner, name, value);
+  if (identifierOf(inner) !== name) return startChainWith(inner, name, value);
   Object.assign(link, { [key]: value, optional: true });
   return true;
 }
 
 /** `a == null ? void 0 : a.b` becomes `a?.b`, and `(_a = f()) != null ? _a : b` becomes `f() ?? b`. */
-export const restoreOperator: Rewrite = (node) => {
+export const restoreOperator: NodeRewrite = (node) => {
   if (node.type !== T.ConditionalExpression) return undefined;
   const { test, consequent, alternate } = node;
   const isChain = isVoid(consequent);
   const tested = comparedWithNull(test, isChain ? '==' : '!=');
   const isTemporary =
-    tested?.type === T.AssignmentExpression && nameOf(tested.left)?.startsWith('_') === true;
-  const [name, value] = isTemporary ? [nameOf(tested.left), tested.right] : [nameOf(tested), tested];
+    tested?.type === T.AssignmentExpression && identifierOf(tested.left)?.startsWith('_') === true;
+  const [name, value] = isTemporary
+    ? [identifierOf(tested.left), tested.right]
+    : [identifierOf(tested), tested];
   if (name === undefined || !value) return undefined;
   if (isChain) {
     return startChainWith(alternate, name, value)
       ? nodeAt(node, T.ChainExpression, { expression: alternate })
       : undefined;
   }
-  return nameOf(consequent) === name
+  return identifierOf(consequent) === name
     ? nodeAt(node, T.LogicalExpression, { operator: '??', left: value, right: alternate })
     : undefined;
 };
@@ -54,18 +56,19 @@ export const restoreOperator: Rewrite = (node) => {
 /**
  * `a.b?.(x)` is compiled to a test and `.call(_a, x)`. Once the test is `?.` again, this restores the call.
  */
-export const restoreOptionalCall: Rewrite = (node) => {
+export const restoreOptionalCall: NodeRewrite = (node) => {
   const call = node.type === T.ChainExpression ? node.expression : undefined;
   if (call?.type !== T.CallExpression || call.callee.type !== T.MemberExpression) return undefined;
   const { object, property, optional } = call.callee;
   const method = object.type === T.ChainExpression ? object.expression : object;
   const [receiver, ...rest] = call.arguments;
-  if (!optional || nameOf(property) !== 'call' || method.type !== T.MemberExpression || !receiver) {
+  if (!optional || identifierOf(property) !== 'call' || method.type !== T.MemberExpression || !receiver) {
     return undefined;
   }
   // The first argument of `.call` must be the method's own object, or a compiler's variable for it: `_a`.
   const isSameReceiver =
-    nameOf(receiver)?.startsWith('_') === true || pathOf(receiver).join() === pathOf(method.object).join();
+    identifierOf(receiver)?.startsWith('_') === true ||
+    pathOf(receiver).join() === pathOf(method.object).join();
   if (!isSameReceiver) return undefined;
   if (method.object.type === T.AssignmentExpression) method.object = method.object.right;
   Object.assign(call, { callee: method, arguments: rest, optional: true });
