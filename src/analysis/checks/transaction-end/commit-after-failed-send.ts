@@ -31,6 +31,7 @@ const sentVariants = (table: VariantTable): bigint => without(table.raised, tabl
 /**
  * Whether an undecided test may let through only errors after which a commit is correct: a full local
  * queue, or an error that the application threw itself.
+ *   try { await tx.send(await encode(order)); } catch (error) { if (!isInvalid(error)) throw error; }
  */
 function mayGetOnlyHarmlessErrors(
   { interpreter }: CheckContext,
@@ -48,7 +49,7 @@ export const commitAfterFailedSend: Check = (context) => {
 
   /** Reports a record that a full local queue has refused, unless it is sent again before the commit. */
   function reportFullQueue({ site, session }: OperationEvent, error: ErrorRecord, table: VariantTable): void {
-    if (session.isEscaped) return; // unknown code may have sent the record again
+    if (session.isEscaped) return; // `await requeue(producer, record)` may have sent it again
     for (const origin of certainOrigins(error, table.beforeSend)) {
       // Errors other than a full queue take this path too, and `judgeCommit` has made it a suspect for those.
       if (overlap(origin.pathMask ?? 0n, sentVariants(table))) continue;
@@ -65,7 +66,7 @@ export const commitAfterFailedSend: Check = (context) => {
 
   /** After an abort, the commit commits nothing. It fails with a new error, which hides the original one. */
   function reportHiddenError(commit: Site, error: ErrorRecord, table: VariantTable): void {
-    if (has(error, Status.Surfaced)) return; // other code has seen the original error
+    if (has(error, Status.Surfaced)) return; // `reject(error)` has passed on the original error
     for (const origin of certainOrigins(error, table.raised & maskOf(table, 'application-recoverable'))) {
       reportError(context, origin, {
         kind: 'swallowed',
@@ -79,7 +80,7 @@ export const commitAfterFailedSend: Check = (context) => {
   function judgeCommit(event: OperationEvent, error: ErrorRecord): void {
     const { table } = error;
     if (table?.operation !== 'send' && table?.operation !== 'sendOffsets') return;
-    // After a failed flush the records are still queued, and the commit delivers them.
+    // After `await flush(500).catch(log)`, the records are still queued, and the commit delivers them.
     if (has(error, Status.Queued)) return;
     if (relationOf(error, event) !== 'continuation') return;
 
