@@ -21,6 +21,7 @@ export const bypassedRecovery: Check = (context) => ({
       const { origin, recovered } = suspect;
       // The `return` without `await` through which this operation's error skips a `catch` that recovers.
       const bypass = suspects.bypasses.byOperation.get(origin.site);
+      // A suspect is not confirmed if other code may recover on its path.
       if (!bypass || !suspects.confirm(suspect, recovered)) continue;
       reportError(context, origin, {
         kind: 'swallowed',

@@ -38,7 +38,8 @@ export const defunctReuse: Check = (context) => {
   const pools = new Pools(context.interpreter);
 
   /**
-   * @param variantsIn - Selects the errors after which this use of the producer is wrong.
+   * @param variantsIn - Selects the errors after which this use is wrong. `unusableVariants` are those that
+   *   leave the producer defunct, and those of a send after which its next batch can be lost or refused.
    * @param pool - The collection to which the producer is added. It may turn out not to be a pool.
    */
   const reportUse = (
@@ -48,7 +49,8 @@ export const defunctReuse: Check = (context) => {
     variantsIn = unusableVariants,
     pool?: Value,
   ): void => {
-    // After `tx.abort().catch(console.warn)`, report only the error that led to the abort.
+    // The application's own error has no `table`, and breaks no producer. And after
+    // `tx.abort().catch(console.warn)`, report only the error that led to the abort.
     if (!error.table || error.table.operation === 'abort') return;
     // Only the first use after a handler counts, and only if nothing has closed or replaced the producer.
     if (has(error, Status.ClosedOrReplaced | Status.Reused) || !has(error, Status.Caught)) return;
@@ -75,6 +77,8 @@ export const defunctReuse: Check = (context) => {
       const { state, site, producer, operation, session } = event;
       for (const error of state.errors) {
         if (!isOnProducer(error, producer)) continue;
+        // A new transaction sends other records (`other-work`) or the same ones (`same-work`), or the failed
+        // transaction goes on (`continuation`).
         const relation = relationOf(error, event);
         if (relation === 'other-work') {
           reportUse(error, session.begin ?? site, 'reused');
@@ -92,6 +96,7 @@ export const defunctReuse: Check = (context) => {
         }
       }
     },
+    // A value is added to a collection, as in `idle.push(producer)`.
     retained(state, value, target, site) {
       for (const error of pools.add(state, value, target, site)) {
         reportUse(error, site, 'pooled', unusableVariants, target);

@@ -44,7 +44,7 @@ interface Suspect {
  */
 function wouldSeeRepair({ interpreter, producer, client }: OperationEvent, error: ErrorRecord): boolean {
   if (creationSiteOf(producer)) return true;
-  const isSameCall = interpreter.previous === undefined;
+  const isSameCall = interpreter.previous === undefined; // `previous` is set only during a second call
   const isOnlyClosed = isOnProducer(error, producer) && !has(error, Status.Replaced);
   return profileOf(client).isJavaPort === true && isSameCall && isOnlyClosed;
 }
@@ -62,6 +62,7 @@ export const halfRecovery: Check = (context) => {
     // that error, and no attempt to recover from the first.
     if (!defect || state.errors.length > 1 || !wouldSeeRepair(event, error)) return;
 
+    // Only an error that leaves the producer unusable for the next transaction needs a recovery.
     const origins = certainOrigins(error, lastingVariants(error.table));
     // `producers[tenant]` is one value for several producers, so this begin may get a working one.
     if (origins.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
@@ -82,7 +83,8 @@ export const halfRecovery: Check = (context) => {
         const broken = { ...origin, mask: fates.variantsLeftWith(defect, error, origin) };
         // Another path gets a working producer, as behind `if (Date.now() > expiry) await renew()`.
         if (broken.mask === 0n) continue;
-        // A health check that notices the close is no excuse for a missing `initTransactions()`.
+        // The fate `closed` usually withdraws the report, since a health check may notice the close. That is
+        // no excuse for a new producer without its `initTransactions()`.
         const isKept = (fate: Fate): boolean => fate === 'closed' && defect === 'uninitialised';
         reportError(context, broken, {
           kind: 'defunct-reuse',

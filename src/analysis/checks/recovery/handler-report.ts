@@ -21,6 +21,7 @@ import type { CheckReport } from '../check.js';
 /** Turns the report of a producer's reuse into one about the handler that caught an unknown error before. */
 export function handlerReportOf(report: CheckReport): CheckReport | undefined {
   const { swallowedBy, onlyLogsAndResponds, client, operation, call, origin, producer } = report;
+  // `swallowedBy` is the handler that did not rethrow. `origin.call` is the Kafka call that has failed.
   if (!swallowedBy || !onlyLogsAndResponds || !origin?.call) return undefined;
   // The message says that an unknown error is swallowed, so one of those must take this path.
   if (!overlap(origin.mask, unknownVariants(origin.call.table))) return undefined;

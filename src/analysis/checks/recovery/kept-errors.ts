@@ -1,6 +1,7 @@
 /*
  * Collects, for recovery-suspects.ts, the errors after which a path keeps the producer: the path begins
- * another transaction on it, returns it to a pool, or leaves an entry point that may be called again.
+ * another transaction on it, returns it to a pool, or leaves an entry point that may be called again. Only a
+ * path with a `soleError` counts: one Kafka call has failed, which is not an abort, and nothing else has.
  */
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { entrySiteOf } from '../../domain/sites.js';
@@ -93,6 +94,7 @@ export class KeptErrors {
     for (const [error, collection] of this.#collections) {
       if (this.#pools.has(collection)) this.#noteReuse(error);
     }
+    // The second call has got the same producer after these errors, which confirms them.
     const cached = [...this.#unconfirmed].filter((error) =>
       error.origins.every((origin) => fates.isCached(error, origin)),
     );

@@ -3,7 +3,7 @@
  *
  * Reports an entry point that runs repeatedly and keeps a producer that an error has made unusable, so that
  * the next request, message or tick gets it. A failed begin is not detected. Also reports a transaction
- * runner whose factory returns the same producer each time, as `() => sharedProducer` does.
+ * runner whose factory returns the same producer each time: `createTransactionRunner(() => sharedProducer)`.
  * defunct-reuse.ts reports a reuse within one call, and half-recovery.ts one after a close or a replacement.
  *
  * Reported, in a route:
@@ -72,6 +72,7 @@ export const keptProducer: Check = (context) => {
       const isInLintedFile = runner.site.at.file === interpreter.project.linted.file;
       reusedByFactory.set(producer, isInLintedFile ? runner.site : site.beside(runner.site.at));
     },
+    // An operation has failed. The runner will ask for a new producer, and get this one again.
     raised(_state, { producer, origins: [origin] }) {
       const site = reusedByFactory.get(producer);
       if (site && origin) {
@@ -85,7 +86,8 @@ export const keptProducer: Check = (context) => {
     },
     nextCall({ operation, producer, session, site }, errors) {
       // The next call may get another argument, as with NestJS's `context.getProducer().transaction()`.
-      if (operation !== 'begin' || isArgument(producer, errors[0]?.origins[0]?.site)) return;
+      const siteInFirstCall = errors[0]?.origins[0]?.site; // any will do: it only identifies the entry point
+      if (operation !== 'begin' || isArgument(producer, siteInFirstCall)) return;
       // half-recovery.ts judges a producer that is still closed. And NestJS's `ClientKafka` has a new one
       // after `await client.close(); await client.connect();`.
       if (session.isClosed || session.renewal === 'done') return;

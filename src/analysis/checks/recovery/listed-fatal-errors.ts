@@ -19,7 +19,7 @@ import { soleError } from './fates/recoveries.js';
 
 const [FATAL] = SKIPPED_RECOVERY.categories;
 
-/** Whether a path has passed a test such as `isFenced(error)`, which the analysis cannot evaluate. */
+/** Whether a path has passed an unknown test whose name gives a fatal error, as `isFenced(error)` does. */
 function namesFatalError({ term, holds }: Fact): boolean {
   const name = holds ? (errorNamedIn(term)?.exception ?? '') : '';
   return isRowId(name) ? categoryOf(name, 'commit') === FATAL : name === categoryDoc(FATAL).baseException;
@@ -46,12 +46,15 @@ export class ListedFatalErrors {
   omits({ call, site, mask, handler }: ErrorOrigin): boolean {
     if (!call) return false;
     const unknown = mask & unknownVariants(call.table);
+    // A shapeless error, such as a plain `Error`, looks like the application's own, so no list can name it.
     const fatal = without(variantsOfMistake(call.table, SKIPPED_RECOVERY), shapelessVariants(call.table));
     const escalations = this.#escalated.get(handler)?.filter((other) => other.site === site) ?? [];
     const escalated = variantsOfAll(escalations);
     // A handler that escalates every error of the client, as `if (error instanceof KafkaJSError) throw error`
     // does, omits none.
     const coversClient = isSubset(fatal, variantsOfAll(escalations.filter(({ doubt }) => !doubt)));
-    return overlap(escalated, fatal) && !isSubset(unknown, escalated) && !coversClient;
+    const listsFatalError = overlap(escalated, fatal);
+    const letsUnknownPass = !isSubset(unknown, escalated);
+    return listsFatalError && letsUnknownPass && !coversClient;
   }
 }

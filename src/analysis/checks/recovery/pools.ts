@@ -23,7 +23,9 @@ export class Pools {
   add(state: State, value: Value, target: Value, site: Site): ErrorRecord[] {
     // `job.producer = producer` adds nothing to a pool: a plain object is not a collection.
     const isRecord = target.kind === 'object' && state.get(target)?.kind === 'record';
-    if (isRecord || value.kind === 'constant' || state.sessions.length === 0) return [];
+    const hasMetProducer = state.sessions.length > 0;
+    if (isRecord || value.kind === 'constant' || !hasMetProducer) return [];
+    // The value may hold the producer, as in `idle.push({ producer })`. `data` does not look into closures.
     const held = reachable(this.interpreter.values, state, [value], 'data');
     // A library's own collection, such as the one behind `pool.release(producer)`, is always a pool.
     const isOrdinary = state.errors.length === 0 || isModelCode(site.at);

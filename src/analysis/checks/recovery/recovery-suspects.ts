@@ -27,7 +27,7 @@ import { KeptErrors, type Kept } from './kept-errors.js';
 import { oncePer } from '../../../support/memoize.js';
 import type { Observer } from '../../kafka/events.js';
 
-/** The doubts that do not change which errors take a path: all but an undecided test of the error itself. */
+/** The doubts to ignore when asking which errors take a path: all but an undecided test of the error. */
 const TESTS_OF_STATE = ~DoubtReason.ErrorTest;
 
 /** The unknown errors of an operation on a path that keeps their producer. */
@@ -58,7 +58,7 @@ function keepsAfterClientError({ table, keptVariants }: Suspect): boolean {
 export const recoveriesOf = ({ origin, recovered }: Suspect): Recovery[] =>
   [...(recovered?.bySite.values() ?? [])].filter(({ mask }) => isSubset(origin.mask, mask));
 
-/** Records a path as a recovery if it sets a flag for the next call's `if (isBroken) await renew()`. */
+/** Moves a path from `all` to `recoveries` if it sets a flag for a later `if (isBroken) await renew()`. */
 function withoutDeferredRecoveries(fates: Fates, all: readonly Kept[], recoveries: Recoveries): Kept[] {
   const kept: Kept[] = [];
   for (const path of all) {
@@ -81,7 +81,7 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
   const keptVariantsFor = (error: ErrorRecord): Map<Site, bigint> =>
     has(error, Status.ClosedOrReplaced) ? keptClosed : keptOpen;
   for (const { error } of kept) {
-    for (const origin of error.origins) recoveries.addEvents(origin);
+    for (const origin of error.origins) recoveries.addEvents(origin); // `this.emit('fatal')` may recover
     for (const { site, mask } of certainOrigins(error, ALL_VARIANTS, TESTS_OF_STATE)) {
       keptVariantsFor(error).set(site, mask | (keptVariantsFor(error).get(site) ?? 0n));
     }
@@ -112,10 +112,10 @@ function silenceReasonOf(
   recovering: Recovered | undefined,
 ): SilenceReason | undefined {
   const { error, origin, isReused } = suspect;
-  return (
-    recoveries.otherRecoveryOf(origin, recovering, isReused && !isClosed(suspect)) ??
-    (isClosed(suspect) ? undefined : fates.silenceReasonOf(error, origin, isKeptInCall))
-  );
+  const isReusedOpen = isReused && !isClosed(suspect);
+  const ownEffect = recoveries.otherRecoveryOf(origin, recovering, isReusedOpen);
+  if (isClosed(suspect)) return ownEffect; // `isUsedAfterClose` asks for the fate of a closed producer
+  return ownEffect ?? fates.silenceReasonOf(error, origin, isKeptInCall);
 }
 
 /**
@@ -140,6 +140,7 @@ function isUsedAfterClose(
   // Without a seen reuse, the caller is assumed to call again if it cannot tell the close from a recovery:
   // neither path throws, and both have the same results and effects.
   const isCalledAgain = isReused || (!throwsAfterReplacing && recoveries.looksAlike(origin, recovering));
+  // No variants are left if other paths get a working producer after the close.
   return isCalledAgain && fate === 'kept' && fates.variantsLeftWith('closed', error, origin) !== 0n;
 }
 

@@ -48,7 +48,8 @@ function skippedBy(suspect: Suspect): Recovery[] {
   // Only errors that need a new producer, or get one, count as listed. Exiting on a configuration error is
   // not a recovery.
   const needingRecovery = variantsOfMistake(table, SKIPPED_RECOVERY) | recovered.replaced;
-  const listed = without(table.raised, origin.mask) & needingRecovery;
+  const otherErrorsOfOperation = without(table.raised, origin.mask);
+  const listed = otherErrorsOfOperation & needingRecovery;
   const alwaysRecovered = without(listed, keptVariants);
 
   return [...recovered.bySite.values()].filter((recovery) => {
@@ -59,9 +60,7 @@ function skippedBy(suspect: Suspect): Recovery[] {
   });
 }
 
-/**
- * The tests at which the unknown error took one side and the errors that reach the recovery took the other.
- */
+/** The tests at which the unknown error took one side, and the errors that recover took the other. */
 const decidingChoices = (origin: ErrorOrigin, { choices }: Recovery): Choice[] =>
   origin.choices.filter(
     ({ site, side, mask }) =>
@@ -87,9 +86,10 @@ function reportSkip(context: CheckContext, skip: Skip): void {
   // Blame the handler that tests the error, even if a `finally` or the next call makes the recovery:
   //   catch (error) { isBroken = isFenced(error); throw error; }
   const deciding = choices.at(-1)?.handler;
-  const isDecidedEarlier =
-    deciding && (deciding.caller === recovery.handler.caller || !isWithin(recovery.site, recovery.handler));
-  const handler = isDecidedEarlier ? deciding : recovery.handler;
+  const isInSameCall = deciding?.caller === recovery.handler.caller; // as a `catch` and its `finally` are
+  const recoversOutsideHandler = !isWithin(recovery.site, recovery.handler);
+  const handler = deciding && (isInSameCall || recoversOutsideHandler) ? deciding : recovery.handler;
+  // The call that leads from the test to the recovery, such as `renew()`.
   const offender = divergence(choices.at(-1)?.site ?? handler, recovery.site);
 
   // The report also names the fatal errors that the handler's list omits.

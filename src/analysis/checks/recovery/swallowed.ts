@@ -41,14 +41,20 @@ interface CaughtError {
 interface Suspect extends CaughtError {
   /** The path has returned from its entry point. Otherwise it has gone on to other records. */
   readonly hasReturned: boolean;
-  /** The path has other errors, but they have all left the producer usable. */
+  /** The path has gone on to other records with further errors, but those have left the producer usable. */
   readonly isOnlyFatalError: boolean;
 }
 
+/**
+ * A test of a flag that other functions assign is no excuse, since both of its sides may swallow the error:
+ * `catch { if (isConnected) await tx.abort().catch(console.warn); return; }`. If one side does rethrow or
+ * recover, `silenceReasonOf` withdraws the report.
+ */
+const IGNORED_DOUBTS = DoubtReason.SharedFlag;
+
+/** The application-recoverable ("fatal") origins of an error. The application's own error has no `table`. */
 const fatalOrigins = (error: ErrorRecord): ErrorOrigin[] =>
-  error.table
-    ? certainOrigins(error, variantsOfMistake(error.table, SKIPPED_RECOVERY), DoubtReason.SharedFlag)
-    : [];
+  error.table ? certainOrigins(error, variantsOfMistake(error.table, SKIPPED_RECOVERY), IGNORED_DOUBTS) : [];
 
 const isFromAbort = ({ table }: ErrorRecord): boolean => table?.operation === 'abort';
 
@@ -56,7 +62,7 @@ const isFromAbort = ({ table }: ErrorRecord): boolean => table?.operation === 'a
 const isCaughtWithProducerUntouched = (error: ErrorRecord): boolean =>
   has(error, Status.Caught) && !has(error, Status.ClosedOrReplaced | Status.Reused);
 
-/** Whether the code that the analysis can see has caught an error and done nothing about it. */
+/** Whether a caught error was neither turned into a result, nor passed to other code, nor kept for later. */
 const isIgnored = (error: ErrorRecord): boolean =>
   isCaughtWithProducerUntouched(error) && !has(error, Status.Returned | Status.Surfaced | STORED);
 
@@ -126,18 +132,24 @@ function unhandledOrigins(
   // `write(tx, record)` gets an open transaction from a known caller, which may still recover. The analysis
   // of that caller decides whether the error is swallowed.
   if (interpreter.entry?.isInTransaction) return [];
+  if (has(error, Status.Surfaced)) return []; // as with `next(error)`
 
-  const afterConnect = fates.afterNextConnect(error);
-  if (!isCaughtWithProducerUntouched(afterConnect) || has(error, Status.Surfaced)) return [];
-  // If the abort failed too, report only the abort's error.
+  // If the abort has failed too, skip the error that led to it. That error is judged on the path where the
+  // abort succeeds. The abort's own error gets past this line, and `silenceReasonOf` decides about it.
   if (others.some(isFromAbort)) return [];
 
-  const isReconnected = has(afterConnect, Status.Reconnected);
+  // A `disconnect()` is no recovery if the entry point connects the same producer on every call. By the next
+  // call, that producer is no longer closed, only reconnected.
+  const errorInNextCall = fates.afterNextConnect(error);
+  if (!isCaughtWithProducerUntouched(errorInNextCall)) return [];
+
+  const isReconnected = has(errorInNextCall, Status.Reconnected);
   return fatalOrigins(error)
     .filter((origin) => !wasNeverKept(state, error, origin))
     .map((origin) => ({ error, origin, isReconnected }));
 }
 
+/** Selects the message. A `result` is a value that the entry point returns only after a failure. */
 function detailOf({ fates }: CheckContext, { error, origin, isReconnected }: Suspect): DetailOf<'swallowed'> {
   const returnsStatus =
     has(error, Status.Returned) || fates.effectsOf(origin).some(({ kind }) => kind === 'result');
@@ -197,16 +209,19 @@ export const swallowed: Check = (context) => {
 
   /** Withdraws a report: with `true` if there is no mistake, or with a reason if the code may be right. */
   function silenceReasonOf({ origin, error, isOnlyFatalError }: Suspect): SilenceReason | true | undefined {
-    // `await tx.abort().catch(console.warn); throw error;` is right: the first error is the one to handle.
-    // The abort's own error matters only if the first was harmless, and the program goes on to other records.
+    // `await tx.abort().catch(console.warn); throw error;` may drop the error of its abort. That is wrong
+    // only if the first error was harmless, and the program goes on to other records with a broken producer.
     const isFromCleanUp =
       origin.call?.table.operation === 'abort' && cleanUpAborts.has(userSite(origin.site).at);
     if (isFromCleanUp && !isOnlyFatalError) return true;
 
+    // After `if (isFenced(error)) throw error; return false;`, callers take `false` to mean "carry on". Such
+    // a handler signals a fatal error by throwing, so its result is no signal.
+    const ignoresResult = fatalLists.omits(origin);
     // Other code may recover, or be told by `isHealthy = false`, or get the error from `onError?.(error)`.
     return (
       fates.silenceReasonOf(error, origin, isUnrecovered) ??
-      fates.failureSignalOf(origin, error, fatalLists.omits(origin)) ??
+      fates.failureSignalOf(origin, error, ignoresResult) ??
       (fates.isHandledOnSomePath(origin) ? silenceReasonAt(origin.handler, 'other-path') : undefined)
     );
   }
@@ -226,11 +241,10 @@ export const swallowed: Check = (context) => {
       if (exit.kind === 'return') judgeAtReturn(exit);
     },
     finish() {
-      // A status is not enough from a handler that rethrows other fatal errors:
-      // `if (error instanceof ProducerFencedException) throw error; return false;`
+      // A status such as `false` is not enough from a handler that rethrows other fatal errors.
       suspects.push(...withStatus.filter(({ origin }) => fatalLists.omits(origin)));
 
-      // A handler after which a script only runs to its end gets other advice than these.
+      // The advice for these handlers is to rethrow. If a script only runs to its end, it is to exit.
       const continuingHandlers = new Set(
         suspects
           .filter((suspect) => !reachesEndOfScript(context, suspect))

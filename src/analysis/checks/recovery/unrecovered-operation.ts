@@ -30,7 +30,9 @@ function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
   const mayEndInCaller = isThrown && !owner.throws;
   // Behind an undecided test, as in `if (!isStopping) await renew()`, the suspect's path may be infeasible.
   const isCertain = origin.doubt === undefined && recoveriesOf(suspect).length === 0;
-  return isInTransaction(error) && owner.origin.site !== origin.site && isCertain && !mayEndInCaller;
+  const isOtherOperation = owner.origin.site !== origin.site;
+  const isAfterBegin = isInTransaction(error); // a failed connect or begin does not count
+  return isAfterBegin && isOtherOperation && isCertain && !mayEndInCaller;
 }
 
 /** @param isInOwner - The suspect's error reaches the owner too, but takes a branch without the recovery. */
@@ -41,7 +43,8 @@ function reportOtherOperation(
   isInOwner: boolean,
 ): void {
   const { error, origin, table, isReused } = suspect;
-  // If no handler deals with the error, no-defunct-producer-reuse has the better report.
+  // If the producer is seen in use again, and the error has led to neither the owner nor an abort, then
+  // no-defunct-producer-reuse has the better report.
   if (isReused && !isInOwner && !error.abort) return;
 
   // The suspect's handler, if it is in the same call of the function as the owner.

@@ -34,7 +34,7 @@ export function callerInBaseClass(interpreter: Interpreter, entry: Entry): IrFun
   const parentOf = (object: HeapObject | undefined): HeapObject | undefined =>
     object?.prototype && state.get(interpreter.force(state, object.prototype));
   const instance = receiver && state.get(receiver);
-  // The arrow functions of a base class are fields of the instance.
+  // The arrow functions of a base class are fields of the instance. Those from another file count as such.
   const inheritedArrows = contentsOf(instance)
     .flatMap(functionsIn)
     .filter(({ at }) => at.file !== callee.fn.at.file);

@@ -19,7 +19,10 @@ export interface Bypass {
   readonly handler: Site;
 }
 
-/** The variants for which a handler keeps the producer. `states` lacks the paths that exit the process. */
+/**
+ * The variants for which a handler keeps the producer: it neither closes nor replaces it, nor stops what
+ * would make the next call (`STOPPED`). `states` lacks the paths that exit the process.
+ */
 function keptVariantsIn(states: readonly State[], { bit, producer }: ErrorRecord): bigint {
   return states
     .filter((state) => !(state.marks & STOPPED) && !state.sessionOf(producer)?.isClosed)
@@ -45,9 +48,9 @@ export class BypassedHandlers {
 
     const kept = keptVariantsIn(runHandler(), error);
     for (const { site, mask } of newOrigins) {
+      const recoveredVariants = mask & unusableVariants(error.table) & ~kept;
       // If the step budget is used up, the handler's paths just end, which would look like an exit.
-      const recovers =
-        this.interpreter.stepsLeft > 0 && (mask & unusableVariants(error.table) & ~kept) !== 0n;
+      const recovers = this.interpreter.stepsLeft > 0 && recoveredVariants !== 0n;
       this.byOperation.set(site, recovers ? { call, handler } : undefined);
     }
   };

@@ -44,7 +44,8 @@ export class CloseWatchers {
   readonly #effects = new Map<Site, Map<Site, bigint>>();
   /**
    * The calls and stores that cannot signal a failure: those that also run after a success, calls on a
-   * parameter (`response.send()`), and calls that compute an argument (`format` in `log(format(error))`).
+   * parameter (`response.send()`), calls that compute an argument (`format` in `log(format(error))`), and
+   * calls that concern only a consumer (`consumer.seek(partition, offset)`).
    */
   readonly #nonSignals = new Set<Site>();
   /** A `lastCommit = Date.now()` after a commit, which shows a health check that the commits have stopped. */
@@ -90,9 +91,8 @@ export class CloseWatchers {
     },
     storedShared: (state, value, site) => {
       this.#addEffect(state, site);
-      if (hasFlag(value, Flag.Volatile) && state.sessions.some(({ phase }) => phase === 'committed')) {
-        this.#heartbeat = site;
-      }
+      const mayBeTime = hasFlag(value, Flag.Volatile);
+      if (mayBeTime && state.sessions.some(({ phase }) => phase === 'committed')) this.#heartbeat = site;
     },
   } satisfies Observer;
 

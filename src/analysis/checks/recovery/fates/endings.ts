@@ -24,6 +24,7 @@ const isNextBegin = ({ time, kind }: ProducerUse): boolean => time === 'next-cal
 /** Whether a path has taken a producer from a shared list, as `idle.pop()` does, and nothing holds it now. */
 function wasTakenFromPool(state: State, producer: Value): boolean {
   const holds = (object: HeapObject | undefined): boolean => contentsOf(object).includes(producer);
+  // `shared` has the objects as they were before this call, and `get` and `heap` as the path has left them.
   const holders = [...state.shared].filter(([, object]) => holds(object));
   return (
     holders.length > 0 &&
@@ -41,6 +42,7 @@ export function fateAtExit({ state, kind, entry, site }: Exit, error: ErrorRecor
   if (recovery) return recovery;
   if (kind !== 'throw') return 'kept';
 
+  // `publish(producer, record)` throws to the caller that owns the producer, and so gives the producer back.
   if (isArgument(error.producer, site)) return 'returned';
   return wasTakenFromPool(state, error.producer) ? 'discarded' : 'kept';
 }
@@ -60,10 +62,13 @@ export class Endings {
     const fate = fateAtExit(exit, error);
     const isLocal = fate !== 'exits' && fate !== 'replaced' && lifetimes.isLocal(exit, error.producer);
     const whyNoReuseIsKnown = this.#explainMissingReuse(exit, error);
-    const isStopping = (exit.state.marks & STOPPED) !== 0;
+    const hasStoppedCaller = (exit.state.marks & STOPPED) !== 0;
     const silenceReasonOf: Explanation = (origin) =>
-      silenceReasonAt(isStopping && stoppingCallsOf(interpreter).get(origin.site), 'stops') ??
+      // This path has stopped what would make the next call, as `server.close()` does.
+      silenceReasonAt(hasStoppedCaller && stoppingCallsOf(interpreter).get(origin.site), 'stops') ??
+      // Other code may recover, as the next call does with `if (isBroken) await renew()`.
       this.fateAcrossPaths(error, origin).silenceReason ??
+      // An exported function has unknown callers, who may never call it again. The top level has no callers.
       (entry.kind === 'module' ? undefined : whyNoReuseIsKnown(origin));
 
     return () => {
@@ -89,6 +94,7 @@ export class Endings {
     const { interpreter } = this;
     const { entry } = exit;
     const mayRunAgain = this.lifetimes.mayRunAgain(exit, error);
+    // A job queue's `worker.on('failed', () => process.exit(1))` may keep its worker from running again.
     const listener = silenceReasonAt(
       failureListenersOf(interpreter).get(interpreter.coverage.current),
       'failure-listener',
@@ -98,6 +104,7 @@ export class Endings {
       if (!behaviourOf(entry).repeats) return listener ?? silenceReasonAt(origin.begin, 'unknown-callers');
       if (!mayRunAgain) return undefined; // there is no later call, so nothing needs explaining
       if (this.uses.after(origin).some(isNextBegin)) return undefined; // the reuse is known
+      // A route with `const producer = await unknownCode()` runs again, but may then get another producer.
       return silenceReasonAt(origin.begin ?? origin.site, 'lost-producer');
     };
   }

@@ -23,7 +23,8 @@ import { surfacedAtExit } from '../../queries/exits.js';
  */
 function isRestored(value: Value | undefined, address: Value, name: string): boolean {
   if (value?.kind !== 'term') return false;
-  if (value.op === 'typed') return isRestored(value.args[0], address, name);
+  if (value.op === 'typed') return isRestored(value.args[0], address, name); // look through a declared type
+  // Reading a location that other entry points assign gives a `shared` term, which names that location.
   return value.op === 'shared' && value.args[0] === address && value.name === name;
 }
 

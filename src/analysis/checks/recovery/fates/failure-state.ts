@@ -33,6 +33,7 @@ const isCountdown = (value: Value): boolean =>
 /** The operands of `a < b` or `a === b`: first what is measured, and then the limit, if one is fixed. */
 function sidesOfComparison(test: Term): [measured: Value | undefined, limit: Value | undefined] {
   const [left, right] = test.op === '<' || test.op === '===' ? test.args : [];
+  // A `Local` value, such as the size of a list, is something that is measured.
   const isLimitFirst = left !== undefined && isFixed(left) && !hasFlag(left, Flag.Local);
   return isLimitFirst ? [right, left] : [left, right];
 }

@@ -28,7 +28,7 @@ export class FatalAborts implements Observer {
 
   constructor(private readonly coverage: Coverage) {}
 
-  /** The verdict on an abort. If pruning has dropped all paths from its failure, they may have recovered. */
+  /** An abort's entry in either map. If pruning has dropped all paths from its failure, they may recover. */
   #holds(verdicts: ReadonlyMap<Site, boolean>, abort: Site | undefined): boolean {
     if (!abort) return false;
     const entry = this.#entryOfAbort.get(abort);
@@ -42,7 +42,8 @@ export class FatalAborts implements Observer {
 
   /** @param endsProgram - The path has exited or stopped. Otherwise it returns, throws or begins again. */
   #note(errors: readonly ErrorRecord[], endsProgram: boolean): void {
-    // If the abort was repeated, its last failure decides for the first attempt too.
+    // If the abort was repeated, its last failure decides for the first attempt too. That attempt is recorded
+    // on the path's first error, which it has followed.
     const firstAttempt = errors[0]?.abort;
     for (const error of errors.filter(isRefusableAbort)) {
       for (const { site, doubt } of error.origins) {

@@ -10,7 +10,7 @@ export type Fate =
   | 'replaced'
   /** It was made for this call alone. */
   | 'discarded'
-  /** It belongs to an unknown caller, who gets the error. */
+  /** It goes back to the unknown caller that has passed it in, and the error is thrown to that caller. */
   | 'returned'
   /** Later calls still get it, but it is closed, and a supervisor or a caller may notice that. */
   | 'closed'

@@ -262,7 +262,7 @@ export class Fates {
     return this.unseenEffects.onlyLogsAndResponds(origin) && !this.#uses.after(origin).some(isImmediateStop);
   }
 
-  /** Whether the next call gets a new producer, or is refused because of the failure. */
+  /** Whether the next call gets a new producer, or ends early, as with `if (hasFailed) return`. */
   #isRecoveredByNextCall(error: ErrorRecord, origin: ErrorOrigin): boolean {
     const replaces = this.#nextCallDoes('replaces', error, origin);
     // Some path of the next call reuses the producer. A replacement on another path then counts only if the
@@ -280,8 +280,8 @@ export class Fates {
     return (
       !isKeptAfterCall(this.fateAcrossPaths(error, origin, noRecoveringEvents).fate) ||
       this.#isRecoveredByNextCall(error, origin) ||
-      this.holderCallAfter(error, origin, looksLikeRestart) !== undefined ||
-      this.unseenEffects.isDeclaredRecovery(origin)
+      this.holderCallAfter(error, origin, looksLikeRestart) !== undefined || // `kafka.reset()`
+      this.unseenEffects.isDeclaredRecovery(origin) // `restartApplication()`
     );
   }
 
@@ -316,7 +316,7 @@ export class Fates {
     return without(origin.mask, variantsWhere(this.#uses.after(origin), completes));
   }
 
-  /** The error as it will be after the `connect()` with which its entry point always starts. */
+  /** The error as it will be in the next call, if every call starts with a `connect()`: see reconnects.ts. */
   afterNextConnect(error: ErrorRecord): ErrorRecord {
     return this.#reconnects.afterNextConnect(error);
   }

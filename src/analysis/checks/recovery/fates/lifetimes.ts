@@ -55,6 +55,7 @@ export class Lifetimes implements Observer {
     if (kind === 'exit' || kind === 'side' || runsOnce || state.marks & STOPPED) return false;
 
     // Nothing catches the throw in `setInterval(async () => { throw error; })`, so it ends the process.
+    // The same holds for a route whose server catches no rejections, and so repeats it only `after-return`.
     const isCrash = kind === 'throw' && (isResultDiscarded ?? repeats === 'after-return');
     return !isCrash && !isArgument(producer, site);
   }

@@ -27,7 +27,7 @@ const isReuse = ({ kind }: ProducerUse): boolean => kind === 'reuses';
 const isRecovery = ({ kind }: ProducerUse): boolean =>
   kind === 'closes' || kind === 'replaces' || kind === 'stops';
 
-/** Whether a path recovers without waiting for a limit. */
+/** Whether a path recovers without waiting for a limit such as `failures >= 5`. */
 export const isRecoveryInTime = (use: ProducerUse): boolean =>
   isRecovery(use) && !use.branches.some((branch) => branch.kind === 'limit');
 

@@ -50,6 +50,7 @@ export function holderCallsAfter(
  * the producer or end the process. Settling a promise that other code awaits is such an event too.
  */
 export function eventsAfter(interpreter: Interpreter, origin: ErrorOrigin): Reaction[] {
+  // `listenersOf` is the stand-in callee of every `emit()`, and `waitersOf` that of settling such a promise.
   const isHeard = ({ site, value }: Reaction): boolean =>
     interpreter.project.mayHaveListeners() ||
     isRecoveredByListener(interpreter, emissionAt(site, 'emit', constantTextOf(value)));
@@ -90,7 +91,7 @@ export function silenceReasonFor(
 ): SilenceReason | undefined {
   if (!reaction) return undefined;
   const { kind, site, callee } = reaction;
-  const observer = observersOf(interpreter).get(site);
+  const observer = observersOf(interpreter).get(site); // the reader of a write, or the listener of an event
   // The result of an entry point has no place of its own.
   if (kind === 'result') return silenceReasonAt(origin.handler ?? origin.site, 'result');
   if (kind === 'store') return silenceReasonAt(observer, 'reader') ?? silenceReasonAt(site, 'shared-write');

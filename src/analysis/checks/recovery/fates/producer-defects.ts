@@ -35,7 +35,8 @@ function missingStepOf({ session, client }: OperationEvent): Defect | undefined 
 export function defectAt(event: OperationEvent, error: ErrorRecord): Defect | undefined {
   const { producer, session, client } = event;
   if (producer !== error.producer) return missingStepOf(event);
-  // A wrapper may open another producer in the `connect()` that follows its `close()`.
+  // With the Java client's API, unknown code may undo a close (`isEscaped`): a wrapper may open another
+  // producer in the `connect()` that follows its `close()`.
   if (profileOf(client).isJavaPort && session.isEscaped) return undefined;
   if (has(error, Status.Replaced)) return 'stale';
   return has(error, Status.Reconnected) || !session.isClosed ? 'reconnected' : 'closed';
@@ -67,7 +68,7 @@ export function mayBeRefusal(error: ErrorRecord): boolean {
 /** Whether an operation after a close or a replacement gets a producer that works, or will never run. */
 export function completesRecovery(event: OperationEvent, error: ErrorRecord): boolean {
   if (!has(error, Status.ClosedOrReplaced)) return false;
-  if (event.operation !== 'begin') return isRenewal(event);
+  if (event.operation !== 'begin') return isRenewal(event); // some clients are as new after a reconnect
   return !defectAt(event, error) || hasAskedToStop(event.state, error);
 }
 

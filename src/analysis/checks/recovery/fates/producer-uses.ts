@@ -111,7 +111,7 @@ export class ProducerUses {
 
   #noteSharedWrite(state: State, value: Value): void {
     if (state.errors.length > 0) {
-      state.marks |= WROTE_FAILURE_STATE;
+      state.marks |= WROTE_FAILURE_STATE; // asks the engine for a second call, which may read the value
       this.#noteWrite(state, value);
     }
   }
@@ -122,7 +122,7 @@ export class ProducerUses {
     if (producer !== error.producer) {
       return operation === 'begin' && this.#isSecondCall ? 'replaces' : undefined;
     }
-    if (isRenewal(event)) return 'replaces';
+    if (isRenewal(event)) return 'replaces'; // some clients are as new after a close and a reconnect
     if (operation === 'close') {
       // A `finally { await producer.disconnect(); }` around a loop comes too late for the next iteration.
       return this.#timeOf(error) === 'next-iteration' ? undefined : 'closes';
@@ -205,6 +205,7 @@ export class ProducerUses {
         this.#noteSharedWrite(call.state, call.receiver.kind === 'constant' ? callee : call.receiver);
       }
     },
+    // `decided` is for a test whose result is known, and `tookSide` for one that could go either way.
     decided: (state, operands) => {
       if (this.#failureState.areRead(this.#errorsOf(state), operands)) {
         state.marks |= READS_FAILURE_STATE;
@@ -238,6 +239,7 @@ export class ProducerUses {
       if (!this.#isSecondCall || name !== 'connect') return;
       for (const error of this.#errorsOfFirstCall) {
         if (error.producer !== producer) continue;
+        // NestJS's `ClientKafka` makes a new producer in the `connect()` that follows its `close()`.
         if (isRenewalByOwner(call)) invocation.state.marks |= IS_RENEWED;
         else this.#add(invocation.state, error, 'reconnects', invocation.site);
       }

@@ -32,7 +32,7 @@ export class ReadinessFlags implements Observer {
     for (const { site } of errors.flatMap(({ origins }) => origins)) addTo(this.#afterFailure, site, store);
   };
 
-  /** The assignment of a flag that a failed connect has skipped. */
+  /** The write of a flag that follows a connect (`init`), is skipped if that fails, and is tested later. */
   leftUnsetBy({ call, site: connect }: ErrorOrigin): Site | undefined {
     if (call?.table.operation !== 'init') return undefined;
     // Only an entry point that creates the producer itself can create another one on its next call.

@@ -37,7 +37,7 @@ export class Reconnects {
     if (creation && entrySiteOf(creation) !== entry) addTo(this.#producers, entry, producer);
   };
 
-  /** The error as it will be after the next call's `connect()`. */
+  /** The error with its close turned into a reconnect, if the next call makes one. Otherwise unchanged. */
   afterNextConnect(error: ErrorRecord): ErrorRecord {
     const isOnlyClosed = has(error, Status.ClosedOrReplaced) && !has(error, Status.Replaced);
     if (!isOnlyClosed) return error;

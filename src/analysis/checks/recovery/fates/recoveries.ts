@@ -112,7 +112,7 @@ export class Recoveries {
     return known;
   }
 
-  /** Records that the variants of an origin reach a step of a recovery, if that is in a handler. */
+  /** Records that an origin's variants reach a step of a recovery, in the map that `steps` names. */
   #add(
     origin: ErrorOrigin,
     site: Site,
@@ -138,11 +138,11 @@ export class Recoveries {
     }
   }
 
-  /** Records a completed recovery: a new producer if `isReplaced`, or else an exit. */
-  #noteCompletion(origins: readonly ErrorOrigin[], isReplaced: boolean): void {
+  /** Records a completed recovery, and the effects that its path has had on the way. */
+  #noteCompletion(origins: readonly ErrorOrigin[], completion: 'replacement' | 'exit'): void {
     for (const origin of origins) {
       const recovered = this.#recoveredOf(origin);
-      if (isReplaced) recovered.replaced |= origin.mask;
+      if (completion === 'replacement') recovered.replaced |= origin.mask;
       for (const { key } of origin.reactions) recovered.incidental.add(key);
     }
   }
@@ -173,7 +173,7 @@ export class Recoveries {
       const error = soleError(state);
       if (operation === 'close' && error?.producer === producer) this.#noteFirstStep(state, site);
       if (operation === 'begin' && error && has(error, Status.Replaced)) {
-        this.#noteCompletion(error.origins, true);
+        this.#noteCompletion(error.origins, 'replacement');
       }
     },
     exit: ({ state, kind, site }) => {
@@ -186,9 +186,9 @@ export class Recoveries {
       if (!error) return;
       if (kind === 'exit') {
         this.#noteFirstStep(state, site);
-        this.#noteCompletion(error.origins, false);
+        this.#noteCompletion(error.origins, 'exit');
       } else if (recoveryOf(state, error) === 'replaced') {
-        this.#noteCompletion(error.origins, true);
+        this.#noteCompletion(error.origins, 'replacement');
       } else if (state.marks & STOPPED && !has(error, Status.ClosedOrReplaced)) {
         this.#noteStop(error);
       }
@@ -202,7 +202,7 @@ export class Recoveries {
   addDeferred(origin: ErrorOrigin, isThrown: boolean): void {
     const stores = origin.reactions.filter(({ kind }) => kind === 'store');
     const choice = origin.choices.at(-1);
-    this.#noteCompletion([origin], true);
+    this.#noteCompletion([origin], 'replacement');
     this.#recoveredOf(origin).throwsAfterReplacing ||= isThrown;
     this.#addReactions(origin, stores);
     for (const { site } of stores) this.#add(origin, site, choice?.handler, 'replacements');
@@ -241,6 +241,7 @@ export class Recoveries {
       if (recovering?.incidental.has(key)) return false;
       // A call on the request, such as `next(error)`, only answers it.
       if (kind === 'call') return !isOnRequest(callee);
+      // A write that `addDeferred` has recorded is the known recovery, and not another kind.
       return kind === 'store' && !isReused && !recovering?.bySite.has(site);
     };
     const reaction = reactionsTo(this.interpreter, origin).find(mayRecover);

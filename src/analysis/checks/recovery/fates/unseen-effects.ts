@@ -43,7 +43,7 @@ const answersCaller = ({ entry }: Interpreter, callee: Value): boolean =>
   wrapsCallback(callee) ||
   (entry?.kind === 'request' && isOnRequest(callee));
 
-/** Whether a value belongs to the request or the response of the running handler. */
+/** Whether the entry point handles a server's requests, and a value belongs to its request or response. */
 const isOfRequest = ({ entry }: Interpreter, value: Value | undefined): boolean =>
   behaviourOf(entry).overlap === 'requests' && isOnRequest(value);
 
@@ -55,7 +55,7 @@ function isHarmlessCall(
   path: readonly string[],
 ): boolean {
   const { code, frame, isNew } = call;
-  const isLikeLogLine = true;
+  const isLikeLogLine = true; // go by the name alone, whatever the arguments are
   if (isNew || loggingNamedBy(path, isLikeLogLine)) return true;
   if (concernsOnlyConsumer(interpreter, callee, call)) return true;
   if (ownersOf(callee).some((owner) => looksLikeResponseClass(libraryNameOf(owner)))) return true;
