@@ -4,6 +4,8 @@
  * - checks/failed-abort/abort-loop.ts
  * - checks/failed-abort/abortable-category.ts
  * - checks/failed-abort/abortable-tests.ts
+ *
+ * checks/error-tests/error-checks.ts collects the tests for the last of them.
  */
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';

@@ -21,6 +21,7 @@ export function onlyLogsAfterSend(context: FixContext, { send, handler }: Retry)
     (node) => node.range[1] > send.range[1],
   );
   // After `isSent = true`, even the getter of `store.offset` must not throw. A log line may read members.
+  // Before that, an error leaves the flag unset, so the loop sends again.
   const flag = later.find((node) => node.type === T.AssignmentExpression);
   const mayRunAccessor = (node: TSESTree.Node): boolean =>
     hasType(node, [T.MemberExpression, T.SpreadElement]) &&

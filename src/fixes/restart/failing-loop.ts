@@ -20,6 +20,7 @@ import { lengthOf } from '../repairs/attempt-count.js';
 import type { RetryLoop } from '../repairs/retry-loop.js';
 import { LoopVariables, type LoopValues } from './loop-variables.js';
 
+/** A loop that needs more iterations or paths than these gets no restart. */
 const MAX_ATTEMPTS = 1000;
 const MAX_PATHS = 100;
 /** The syntax around the send in `const result = (await producer.send(record)) as Metadata;` and the like. */
@@ -54,6 +55,7 @@ class FailingLoop {
   /** The places from which a failure starts another attempt. Undefined unless all paths throw in the end. */
   restartPoints(): TSESTree.Node[] | undefined {
     const { loop, handler, afterFailure } = this.retry;
+    // The restart goes at the end of the `catch`, or after a back-off that follows the `try` in the loop.
     const lastBlock = afterFailure.length > 0 ? loop.body : handler.body;
     const update = 'update' in loop ? loop.update : null;
     const points = new Set<TSESTree.Node>();

@@ -69,11 +69,12 @@ function safetyForProducer(context: FixContext, { producer, begin }: Retry): App
 
 /** The restart for a resend, if it meets every condition. */
 export function withRestart(given: FixContext): Unnamed[] {
-  // The fix neither deletes nor skips a call, so a logger may be recognised by its name.
+  // The fix neither deletes nor skips a call, so `logger.info()` may count as a log line by its name alone.
   const context = { ...given, mayGuess: () => true };
   const retry = retryOf(context);
   if (!retry || !CONDITIONS.every((holds) => holds(context, retry))) return [];
-  // After the send, `logger.info()` could be any call that throws. A guess makes the restart a suggestion.
+  // Here such a guess could lose the record, so pass `given`, which notes it. `optionsFor` in offers.ts turns
+  // a fix that rests on a noted guess into a suggestion.
   if (!onlyLogsAfterSend(given, retry)) return [];
 
   const change = restartEdits(context.sourceCode, retry);

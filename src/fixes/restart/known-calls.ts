@@ -23,6 +23,7 @@ export function allCallsOf(context: FixContext, fn: FunctionNode): TSESTree.Call
   const references = 'key' in fn.parent ? undefined : referencesTo(sourceCode, fn);
   if (references?.every(isCalled)) return callsAround(references);
 
+  // The function is exported or a method. Every mention of its name in this file must then be a call.
   if (!isCalledOnlyByName(sourceCode, fn) || readsOwnExports(sourceCode)) return undefined;
   // `producer.send(record)` does not mention a function that is named `send`.
   const mentions = namesakesOf(sourceCode, fn).filter((name) => !isClientMethod(context, name));

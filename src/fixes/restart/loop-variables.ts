@@ -65,7 +65,8 @@ export class LoopVariables {
       const variable = variableOf(context.sourceCode, node);
       const declarator = variable?.defs[0]?.node;
       if (variable && declarator?.type === T.VariableDeclarator && this.#isTrackable(variable, declarator)) {
-        // A variable of the body gets its value when an iteration declares it.
+        // A variable of the body gets its value when an iteration declares it. For any other, evaluate its
+        // `let attempt = 0` now. `evaluate` assigns only the variables in the map, hence the placeholder.
         const isBeforeBody = !contains(retry.loop.body, declarator);
         const [first] = isBeforeBody ? this.evaluate(declarator, new Map([[variable, 'unknown']])) : [];
         this.initial.set(variable, first?.values.get(variable) ?? 'unknown');
@@ -179,6 +180,7 @@ export class LoopVariables {
   #assigned(target: TSESTree.Node, { value, values }: Result): Result {
     const variable = variableOf(this.context.sourceCode, unwrapped(target));
     const isTracked = variable && values.has(variable);
+    // Another target may still write a counter, as `[attempt] = state` and `delays[attempt++] = 0` do.
     return {
       value,
       values: isTracked ? new Map(values).set(variable, value) : this.#other(target, values).values,

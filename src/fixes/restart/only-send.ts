@@ -45,6 +45,7 @@ function isOffPath({ sourceCode }: FixContext, { send, resend }: Retry, node: TS
   const ancestors = [...sourceCode.getAncestors(node), node];
   const handler = ancestors.findLast((ancestor) => ancestor.type === T.CatchClause);
   const isInCatch = handler !== undefined && !contains(handler, send);
+  // `send.catch((error) => { … })` is a handler too.
   const isInCallback = enclosingFunction(resend) !== enclosingFunction(send) && node.range[0] > send.range[1];
   if (!isInCatch && !isInCallback) return false;
 
@@ -74,6 +75,9 @@ function isOffPath({ sourceCode }: FixContext, { send, resend }: Retry, node: TS
 const isCaughtAgain = (statement: TSESTree.Node, ancestors: readonly TSESTree.Node[]): boolean =>
   ancestors.some((node) => node.type === T.TryStatement && contains(node.block, statement));
 
+/**
+ * Whether a node is another send, a sendOffsets or the like, also inside a helper. `.catch()` itself is not.
+ */
 const isOtherOperation = (context: FixContext, { send, resend }: Retry, node: TSESTree.Node): boolean =>
   node.type === T.CallExpression &&
   node !== send &&
@@ -116,6 +120,7 @@ function holdersOf(context: FixContext, producer: TSESTree.Node, call: TSESTree.
   });
 }
 
+/** Whether a call gives the producer to unknown code, as `audit({ producer })` does. */
 const passesProducer = (context: FixContext, producer: TSESTree.Node, call: TSESTree.Node): boolean =>
   'callee' in call &&
   mayDo(context, call, 'unknown') &&
@@ -147,6 +152,7 @@ function hasStraySend(context: FixContext, { send, resend, producer }: Retry): b
       [receiver, receiverOf(call)].some((node) => lastNameOf(node) === lastNameOf(producer));
     const operations = analysis.operationsAt(call);
     const sends = operations.has('send') || operations.has('sendOffsets');
+    // A call that also begins, as `publish(other)` does, has a transaction of its own.
     const isKnownSend =
       sends && !operations.has('begin') && analysis.sources.some(({ node }) => node === call);
     return (isSendByName || isKnownSend) && !followsBegin(context, call);

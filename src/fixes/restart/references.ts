@@ -30,6 +30,7 @@ export function isSameReference(source: Source, left: TSESTree.Node, right: TSES
   return a.type === T.ThisExpression && b.type === T.ThisExpression;
 }
 
+/** Every place in the file with the same name or path of fields as an expression. */
 export const referencesLike = (source: Source, expression: TSESTree.Node): TSESTree.Node[] =>
   allNodesOf(source).filter(
     (node) => node.type === expression.type && isSameReference(source, node, expression),

@@ -69,6 +69,7 @@ function beginOf(context: FixContext, send: TSESTree.Node): TSESTree.CallExpress
   //   if (count === 100) { await producer.commitTransaction(); await producer.beginTransaction(); }
   const { parent } = begin.parent.type === T.AwaitExpression ? begin.parent : begin;
   const alwaysRuns = parent.type === T.ExpressionStatement && statements.includes(parent);
+  // The send must also use the producer that has begun, unlike `(isUrgent ? fast : slow).send(record)`.
   return alwaysRuns && isAlwaysInOwnTransaction(context, send) ? begin : undefined;
 }
 
@@ -111,5 +112,6 @@ function handlerOf(send: TSESTree.CallExpression): Handler | undefined {
 function isWaitedFor(resend: TSESTree.Node): boolean {
   const value = resend.parent?.type === T.ConditionalExpression ? resend.parent : resend;
   const isBody = value.parent?.type === T.ArrowFunctionExpression;
+  // `result = await resend`, `() => resend`, or `return resend`
   return isAwaited(resend) || isBody || awaitingStatement(value) !== undefined;
 }

@@ -63,13 +63,17 @@ export function isConstantDuring(context: FixContext, retry: Retry, expression: 
   if (definition.parent?.type === T.ImportDeclaration) {
     return definitionOf(context, { source, node }).node.type === T.Literal;
   }
+  // A parameter, or a `const value = JSON.stringify(order)` before the retry
   if (!contains(retry.code, definition.node)) return true;
   // A `const value = …` inside the loop is evaluated again by each attempt.
   const value = initialiserOf(variable);
   return value !== undefined && value.range[1] <= node.range[0] && isConstantDuring(context, retry, value);
 }
 
-/** Whether an expression reads only parameters for which every call, if there is one, passes a literal. */
+/**
+ * Whether an expression reads only parameters for which every call, if there is one, passes a literal. After
+ * `publish({ id: 1 })`, no other code has the object to change it.
+ */
 function readsOnlyPrivateArguments(context: FixContext, expression: TSESTree.Node): boolean {
   const { sourceCode: source } = context;
   return inputsIn(source, [expression]).every((input) =>

@@ -33,7 +33,8 @@ export function hasStrayCall(context: FixContext, calls: readonly TSESTree.Node[
       : '';
   }
 
-  // A send after `try { await producer.commitTransaction(); } catch { … }` no longer follows the begin.
+  // A send after `try { await producer.commitTransaction(); } catch { … }` no longer follows the begin. A
+  // nested abort does not count, because the restart itself adds one, with a new begin after it.
   const mayCommit = (statement: TSESTree.Node): boolean =>
     calls.some((call) => methodOf(call) === JAVA_COMMIT && contains(statement, call));
 
@@ -55,7 +56,7 @@ export function hasStrayCall(context: FixContext, calls: readonly TSESTree.Node[
   }
 
   // `try { await producer.beginTransaction(); … } catch (error) { if (isAbortable(error)) await abort(); }`
-  // `abortsAfterFailedBegin` has ruled out that the begin's own error leads to this abort.
+  // If the begin's own error can lead to this abort, only-send.ts has already withheld the restart.
   const abortsOwnAttempt = (call: TSESTree.Node): boolean =>
     methodOf(call) === JAVA_ABORT &&
     (enclosingCatch(call)?.parent.block.body.map(awaitedMethodOf).includes(JAVA_BEGIN) ?? false);

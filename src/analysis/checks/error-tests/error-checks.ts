@@ -130,18 +130,20 @@ function classifiesAbortError(question: Question, table: VariantTable): boolean 
 export function errorChecks(context: CheckContext, records: Map<Location, TestRecord>): Observer {
   const { interpreter, tests } = context;
   const abortable = new Map<Site, AbortableTest>();
-  /** The entry points that pass a transaction to unknown code. */
+  /** The entry points that pass a transaction to unknown code, whose errors may make a dead test true. */
   const escapingEntries = new Set<Entry | undefined>();
+  /** The facts from which `verdictOn` tells a harmless test for abortable errors from a mistake. */
   const abortHandling: AbortHandling = {
     beforeRetry: new Set(),
     classifiers: new Set(),
     rethrowing: new Map(),
   };
+  /** The calls around an operation that no `try` encloses. See `leftCallBeforeCatch`. */
   const callsOutsideTry = new Set<Site>();
   /** Where each comparison was last computed. */
   const computedAt = new Map<Value, Site>();
 
-  /** Notes a test that only leads to a rethrow if it is true. A `!` swaps the sides of the branch. */
+  /** Notes `if (test) throw error`, which cannot repeat an abort. A `!` swaps the sides of the branch. */
   const noteRethrowingSide = (state: State, test: Value, yes: Block, no: Block): void => {
     if (test.kind !== 'term' || test.taint === 0) return; // no test of an error
     if (test.op === '!' && test.args[0]) noteRethrowingSide(state, test.args[0], no, yes);
@@ -160,6 +162,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
 
   /** Notes that the error of an operation reaches a test. */
   const noteTestedError = (record: TestRecord, test: Term, error: ErrorRecord, table: VariantTable): void => {
+    // Unlike `canBeTrue`, this also counts the operation's errors that an earlier branch has taken away.
     record.matchesSomeError ||= (table.raised & tests.answers(test, error).yes) !== 0n;
     record.entries.add(interpreter.entry);
     for (const origin of error.origins) record.origins.set(origin.site, origin);
@@ -175,6 +178,8 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     const test = abortable.get(site) ?? { site, question, record, origins: new Map<string, ErrorOrigin>() };
     abortable.set(site, test);
     test.origins.set(table.operation, origin);
+    // A test that the abort shares with a send is not reported here. But its branch may abort, so
+    // abortable-run.ts tries it with an abortable error from the abort.
     record.mayRepeatAbort ||= test.origins.size > 1 && test.origins.has('abort');
   };
 
@@ -219,6 +224,8 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       // `save().catch(…)`.
       record.seesOtherErrors ||= !first.handler || leftCallBeforeCatch(callsOutsideTry, first);
       // `words` stands for a test that is known only by its name, as `isAbortable(error)`. It may be true.
+      // `missing` is a comparison with a constant that the client lacks, such as `ErrorCodes.FENCED`. It is
+      // not.
       record.canBeTrue ||=
         question.property === 'words' ||
         (question.names !== 'missing' && canBeTrueFor(tests, state, test, error));

@@ -34,6 +34,7 @@ export const abortLoop: Check = (context) => {
       if (!['aborting', 'aborted'].includes(event.session.phase)) firstAborts.add(event.site);
       for (const error of event.state.errors) {
         if (!error.table || relationOf(error, event) !== 'retry') continue;
+        // The errors after which the client cannot resume this abort.
         const final = finalAbortVariants(error.table);
         // librdkafka resumes an abort that has timed out, so `if (isTransient(error)) await abort()` may be
         // right. With kafkajs, a second abort is wrong whichever errors such an unknown test lets through.

@@ -55,6 +55,7 @@ export const abortableCategory: Check = (context) => {
       for (const [site, origin] of comparisons) {
         // `if (categoryOf(error) === 'producer-abortable') console.warn(error)` repeats no abort.
         if (!origin || !hasSecondAbort(context.interpreter, origin, site)) continue;
+        // The path has not taken the abortable branch, so its choices would mislead in the trace.
         const withoutChoices = { ...origin, choices: [] };
         reportError(context, withoutChoices, {
           kind: 'abortable-test',

@@ -77,7 +77,7 @@ function isInHarmlessClassifier(
   if (!handling.classifiers.has(call)) return false;
 
   const isShared = otherOriginsOf(test).length > 0;
-  const isInHelper = call !== test.site;
+  const isInHelper = call !== test.site; // the test is not written in the handler itself
   // `if (kindOf(error) === 'retriable') continue;` repeats the abort after a timeout, which resumes it.
   if (precedesAbortRetry(test, handling)) return isShared || isInHelper;
   // `await producer.abort().catch((error) => { if (kindOf(error) === 'fatal') process.exit(1); })`
@@ -105,7 +105,9 @@ export function verdictOn(interpreter: Interpreter, test: AbortableTest, handlin
 export function reportAbortableTest(context: CheckContext, test: AbortableTest, origin: ErrorOrigin): void {
   const { site, question } = test;
   const isShared = otherOriginsOf(test).length > 0;
+  // With `.catch(ignoring(name))`, the report is at that call, since the factory may serve other errors too.
   const handlerUse = useOfCurriedHandler(context.interpreter, origin);
+  // The path has not taken the abortable branch, so its choices would mislead in the trace.
   const withoutChoices = { ...origin, choices: [] };
   reportError(context, withoutChoices, {
     kind: 'abortable-test',

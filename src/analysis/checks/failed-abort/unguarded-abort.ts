@@ -69,7 +69,7 @@ function needsOnlyAbort({ table }: ErrorRecord, { mask }: ErrorOrigin): boolean 
   return others.every((row) => isTimeout(row) && table.operation === 'send');
 }
 
-/** @param resultTaint - The taint of the value that the entry point returns or throws. */
+/** @param resultTaint - The errors in the value that the entry point returns or throws, one bit for each. */
 const recipientOf = (error: ErrorRecord, resultTaint: number): Recipient | undefined =>
   resultTaint & error.bit ? 'caller' : error.recipient;
 
@@ -132,7 +132,8 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
   }
 
   /**
-   * Whether the known caller drops the original error, but the function has other callers that may need it.
+   * Whether the known caller drops the original error, as `publish(record).catch(() => {})` does, but the
+   * function is exported, and its other callers may need that error.
    */
   function otherCallerMayNeedOriginal({ abort, recipient }: Suspect): boolean {
     if (recipient === 'caller' || !droppingHandlers.get(abort)?.has(recipient)) return false;

@@ -42,21 +42,26 @@ export function sourcesOf(
  */
 export function valuesReadSince(event: OperationEvent, earlier: Heap): Value[] {
   const { interpreter, state, invocation } = event;
-  const copied = [invocation, ...stackOf(invocation.frame).filter(({ errors }) => errors.length > 0)]
+  const callsAfterError = stackOf(invocation.frame).filter(({ errors }) => errors.length > 0);
+  const readBefore = [invocation, ...callsAfterError]
     .flatMap(({ args }) => args)
     .filter((arg) => arg.kind === 'object' && earlier.get(arg) === state.get(arg))
-    .flatMap((arg) => sourcesOf(event, arg));
-  return sourcesOf(event, bodyOf(interpreter.values, event)).filter((source) => !copied.includes(source));
+    .flatMap((unchangedObject) => sourcesOf(event, unchangedObject));
+  return sourcesOf(event, bodyOf(interpreter.values, event)).filter((source) => !readBefore.includes(source));
 }
 
 export const isElement = (value: Value): boolean =>
   value.kind === 'term' && ['element', 'index', 'part', 'entry'].includes(value.op);
 
-/** Whether a value was obtained after the error, so that the first call may have had another. */
+/**
+ * Whether the first call may have had another value. `wasInvalidated` says that the expression which gives it
+ * has run again since the error.
+ */
 function isReadAnew({ interpreter }: OperationEvent, error: ErrorRecord, source: Term): boolean {
   // `queue.shift()`, or the record that a consumer delivers
   if (source.op === 'taken' || source.op === 'consumed') return wasInvalidated(error, source);
   // A `deep` term replaces an expression that is too long to track, and may hide any of the other cases.
+  // If it only hides the `row` of `for (const row of rows)`, both calls go through the same rows.
   if (source.op === 'deep') return source.name !== 'element' && wasInvalidated(error, source);
   if (source.op !== 'await' && source.op !== 'call') return false;
   // `await db.pending(shop)` and `sensor.measure()` give new data. `await registry.encode(id, order)` and
@@ -96,12 +101,12 @@ function readsDrainedList(
   sources: readonly Value[],
   { data }: Inputs,
 ): boolean {
-  // Both calls must see the same list: an argument, a variable of the module, or a field of `this`.
+  // Both calls must see the same list.
   const outlivesCall = (value: Value): boolean =>
-    data.has(value) ||
-    interpreter.shared.has(value) ||
-    state.get(value)?.isOpen === true ||
-    hasFlag(value, Flag.Shared);
+    data.has(value) || // an argument
+    interpreter.shared.has(value) || // an object of the module
+    state.get(value)?.isOpen === true || // one that other code may have filled, as `add(event)` does
+    hasFlag(value, Flag.Shared); // a variable that other entry points assign
   return error.invalidated.some(
     ({ op, args: [list] }) =>
       op === 'removed' &&
@@ -116,7 +121,8 @@ function readsDrainedList(
 export function isMadeFrom(event: OperationEvent, error: ErrorRecord, call: Frame, inputs: Inputs): boolean {
   const { interpreter, payload = interpreter.values.undefined } = event;
   const { data, counters } = inputs;
-  // In `(rows, attempt) => emit(rows[attempt])`, each call sends another record.
+  // In `(rows, attempt) => emit(rows[attempt])`, each call sends another record. The payload includes the
+  // topic, so this also covers `topics[attempt]`. The body below is only the keys and values.
   if (sourcesOf(event, payload, data).some((source) => counters.has(source))) return false;
 
   const sources = sourcesOf(event, bodyOf(interpreter.values, event), data);
@@ -155,7 +161,8 @@ export function isFetchedAgain(event: OperationEvent, error: ErrorRecord): boole
   const isLibraryRetry = error.loop !== undefined && isModelCode(error.loop.at);
 
   return sourcesOf(event, body).some((source) => {
-    // `pRetry(async () => emit(await db.pending(shop)))`
+    // `pRetry(async () => emit(await db.pending(shop)))`. A library's model repeats the same callback, so
+    // only this query tells its attempts apart. For the program's own retries, `isMadeFrom` decides.
     if (source.kind === 'term' && source.op === 'await') {
       return isLibraryRetry && !repeatsParameter(event, body) && isReadAnew(event, error, source);
     }

@@ -28,14 +28,18 @@ import type { SilenceReason } from '../silence-reason.js';
 import { FurtherSends } from './further-sends.js';
 import { divergence, outsideHelper, repetitionOf } from '../queries/report-sites.js';
 
-/** The errors of an operation after which it is a mistake to send the same records again. */
+/**
+ * The errors after which it is a mistake to send the same records again: those that KIP-1050 lists, and the
+ * client's own errors that have `retriable: true`, since `if (error.retriable)` resends after those too.
+ */
 const resentVariants = (table: VariantTable): bigint =>
   variantsOfMistake(table, RESEND) | retriableStateVariants(table);
 
 /** The error origins of a failed send after which no record may be sent again. */
 function resentOrigins(error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
-  // A test that the analysis cannot evaluate excuses a resend only if it may select a full local queue. The
-  // first send has then written nothing:
+  // A path that depends on an undecided test has a doubt, and is usually not reported. But a resend behind
+  // `if (config.retries)` (SharedFlag) or `if (attempt < max)` (Progress) is still a resend. So is one behind
+  // an unknown test of the error, unless that may select a full local queue, where nothing was written:
   //   catch (error) { if (!error.message.includes('Queue full')) throw error; await producer.send(record); }
   const mayBeFullQueue = (variantsOf(error) & table.beforeSend) !== 0n;
   const ignoredDoubts =
@@ -67,7 +71,10 @@ function restartBefore(
   return fates.holderCallAfter(error, origin, mayBeTimeout ? looksLikeRestart : undefined);
 }
 
-/** Whether a send of unknown records may retry this error's call: a send, or a sendOffsets. */
+/**
+ * Whether a send of unknown records may be a retry because of this error. That is assumed after a failed
+ * send or sendOffsets. After a failed flush or commit, only records that are known to be the same count.
+ */
 function mayBeRetriedBySend(event: OperationEvent, error: ErrorRecord): boolean {
   const failedCall = failedCallAfterSends(error);
   if (!failedCall) return error.table?.operation === 'send';
@@ -84,7 +91,8 @@ function reportFurtherSend(
   const { interpreter } = context;
   const { site } = event;
   if (!error.table || !mayBeRetriedBySend(event, error)) return;
-  if (relationOf(error, event) !== 'continuation') return; // a known retry, or another transaction
+  // The send must go on with the same transaction. A known `retry` is left to `reportSameRecords`.
+  if (relationOf(error, event) !== 'continuation') return;
 
   // An unknown test may select only the application's own errors, after which the transaction can go on:
   //   try { await tx.send(await encode(order)); } catch (e) { if (isInvalid(e)) await tx.send(raw); }
@@ -109,16 +117,14 @@ function reportFurtherSend(
   }
 }
 
-/**
- * Whether a send goes on with the transaction of a failed call. A send that follows a flush whether or not
- * that has failed is no retry:
- *   await flush(500).catch(console.warn); producer.produce('orders', null, order);
- */
+/** Whether a failed flush, sendOffsets or commit has led to a send in the same transaction. */
 function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
-  if (!has(error, Status.Queued)) return relationOf(error, event) === 'continuation';
-  return (
-    relationOf(error, event) === 'retry' && (!event.isOnSuccessPath || isNextIteration(error, event.site))
-  );
+  const relation = relationOf(error, event);
+  if (failedCallAfterSends(error) !== 'flush') return relation === 'continuation';
+  // A flush fails with the error of a send, so the next send has the relation `retry`. It is none if it
+  // follows a successful flush too: `await flush(500).catch(console.warn); producer.produce('orders', null,
+  // order);`
+  return relation === 'retry' && (!event.isOnSuccessPath || isNextIteration(error, event.site));
 }
 
 /** Whether a send that runs again after a failed flush, sendOffsets or commit may have new records. */
@@ -135,6 +141,7 @@ function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
  */
 function originsAfterSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
   if (!continuesAfter(error, event) || mayResume(event, error)) return [];
+  // Here a flag does excuse the send: in a retry of sendOffsets, `if (!sent.has(id))` may skip what was sent.
   return certainOrAssumedOrigins(error, resentVariants(table), DoubtReason.ErrorTest).filter(
     (origin) => compareInTransaction(event, error, origin) === 'same',
   );
@@ -142,7 +149,7 @@ function originsAfterSends(event: OperationEvent, error: ErrorRecord, table: Var
 
 /** Which call has failed, if it is a flush, sendOffsets or commit. Undefined for a send or any other call. */
 function failedCallAfterSends(error: ErrorRecord): 'flush' | 'offsets' | 'commit' | undefined {
-  if (has(error, Status.Queued)) return 'flush';
+  if (has(error, Status.Queued)) return 'flush'; // the records are still in the client's queue
   const failed = RESEND.operations.find((listed) => listed === error.table?.operation);
   if (!failed || failed === 'send') return undefined;
   return failed === 'commit' ? 'commit' : 'offsets';

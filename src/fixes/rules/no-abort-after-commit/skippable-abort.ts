@@ -91,6 +91,7 @@ function statementToSkip(
 }
 
 export function skippableAbortOf(context: FixContext): SkippableAbort | undefined {
+  // `related` is the commit. If its place is not known, `call` stands in for it.
   const { node, offender = node, call, related: commit = call } = context.finding;
   // `node` may be `rollBack(tx)`, with the abort (`offender`) inside. If that helper also releases a lock, it
   // must still be called, so only the abort inside it is skipped.
@@ -110,6 +111,8 @@ export function skippableAbortOf(context: FixContext): SkippableAbort | undefine
   const mayThrow = onFailure
     ? reaches(context, onFailure, ({ type }) => type === T.ThrowStatement)
     : isUnguarded(offender) && isUnguarded(node);
+  // `canSkipHandler` lets the metric in `.catch(() => abortFailures.inc())` pass, because it is in a handler.
+  // A search of only the handler's body finds it.
   const applicability = isHandler(onFailure) && recordsMetric(context, onFailure.body) ? SKIPS_ALERT : SAFE;
   return { statement, condition, mayThrow, applicability };
 }

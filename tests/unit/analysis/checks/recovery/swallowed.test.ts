@@ -1,3 +1,4 @@
+/* More cases are in swallowed-statuses.test.ts, and with the rule in tests/unit/rules. */
 import { describe } from 'vitest';
 import { SERVICE_PRELUDE } from '../../../../harness/programs/kafkajs.js';
 import { HERE, itTellsApart, transaction, twins } from '../../../../harness/twins.js';
