@@ -12,11 +12,19 @@
  */
 import { RESEND } from '../../../taxonomy/index.js';
 import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import {
+  has,
+  newStatus,
+  Status,
+  variantsOf,
+  type ErrorRecord,
+  type ErrorOrigin,
+} from '../../domain/errors.js';
 import { looksLikeRestart } from '../../name-guesses/recovery.js';
 import type { Site } from '../../domain/sites.js';
-import { Flag, hasFlag } from '../../domain/values.js';
+import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
 import { overlap, type VariantTable } from '../../domain/variants.js';
+import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
 import { retriableStateVariants, retriableVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { compareInTransaction, repeatsRaceLoser } from '../../kafka/records/record-comparison.js';
@@ -27,6 +35,12 @@ import type { DetailOf } from '../finding-kind.js';
 import type { SilenceReason } from '../silence-reason.js';
 import { FurtherSends } from './further-sends.js';
 import { divergence, outsideHelper, repetitionOf } from '../queries/report-sites.js';
+
+/**
+ * An error status: the retry after a failed flush, sendOffsets or commit has tested a counter, flag or
+ * collection. With `if (!sent.has(id)) await tx.send(record)`, it may skip what was already sent.
+ */
+const MAY_RESUME = newStatus();
 
 /**
  * The errors after which it is a mistake to send the same records again: those that KIP-1050 lists, and the
@@ -130,7 +144,7 @@ function continuesAfter(error: ErrorRecord, event: OperationEvent): boolean {
 /** Whether a send that runs again after a failed flush, sendOffsets or commit may have new records. */
 function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
   // In `for (; i < records.length; i++) await tx.send(records[i])`, a retry goes on where the index stopped.
-  if (!payload || hasFlag(payload, Flag.Counter)) return true;
+  if (!payload || hasFlag(payload, Flag.Counter) || has(error, MAY_RESUME)) return true;
   // In `for (const order of orders) await tx.send(PING)`, the same record is sent anew for the next input.
   return hasAdvanced(error) && payload.freshTerms.length === 0;
 }
@@ -141,7 +155,7 @@ function mayResume({ payload }: OperationEvent, error: ErrorRecord): boolean {
  */
 function originsAfterSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): ErrorOrigin[] {
   if (!continuesAfter(error, event) || mayResume(event, error)) return [];
-  // Here a flag does excuse the send: in a retry of sendOffsets, `if (!sent.has(id))` may skip what was sent.
+  // Only an unknown test of the error is ignored here. A flag may skip what was sent, as with `MAY_RESUME`.
   return certainOrAssumedOrigins(error, resentVariants(table), DoubtReason.ErrorTest).filter(
     (origin) => compareInTransaction(event, error, origin) === 'same',
   );
@@ -208,6 +222,12 @@ export const resend: Check = (context) => {
   return {
     repeated(state, loop) {
       sends.noteIteration(state, loop);
+    },
+    branched(state, test, { loopExit }) {
+      const testsProgress = test.kind !== 'constant' && hasFlag(test, PROGRESS | Flag.Shared);
+      if (loopExit || !testsProgress) return; // the test of `while (retries--)` skips no records
+      const retried = errorsWhere(state, (error) => !!error.loop && !!failedCallAfterSends(error));
+      mark(state, retried, MAY_RESUME);
     },
     operation(event) {
       const { state, site, operation, payload } = event;
