@@ -211,11 +211,29 @@ it.each([
   ['await producer.send(request.body); await producer.commitTransaction();', ['no-concurrent-transactions']],
   ['producer.send(await load()); producer.commitTransaction();', ['no-concurrent-transactions']],
   ['producer.send(request.body); producer.commitTransaction();', []],
+  ['producer.send(request.body).get(); producer.commitTransaction();', []],
 ])("judges a route on the Java client's API by whether it awaits in `%s`", (work, rules) => {
   const code = `import { producer } from '@shop/bus';
     ${route(`try { producer.beginTransaction(); ${work} } catch { process.exit(1); }`)}`;
 
   expect(new TestProject({ 'app.js': code }).lint('app.js')).toEqual(rules);
+});
+
+it('accepts a timer whose blocking producer is replaced after an error', () => {
+  const code = `import { KafkaProducer } from 'java-kafka';
+    function open() {
+      const made = new KafkaProducer({ 'transactional.id': 'beats' });
+      made.initTransactions();
+      return made;
+    }
+    let producer = open();
+    function publish(value) {
+      try { producer.beginTransaction(); producer.send({ topic: 'beats', value }); producer.commitTransaction(); }
+      catch (error) { producer.close(); producer = open(); throw error; }
+    }
+    setInterval(() => { try { publish('beat'); } catch (error) { console.error(error); } }, 1000);`;
+
+  expect(new TestProject({ 'app.js': code }).lint('app.js')).toEqual([]);
 });
 
 // A queue with a `timeout` lets transactions overlap. Asking for a queue would not help its author.
