@@ -68,6 +68,3 @@ export const LIBRARY_METHODS =
 /** Receiver names that are too common to suggest a file: `producer` need not come from `producer.ts`. */
 export const GENERAL_NOUNS =
   /^(?:producer|consumer|client|transaction|console|logger|service|manager|handler|controller|repository|helper|utils?)$/;
-
-/** `controller.abort()` may end the loop that has its signal. This can remove a report. */
-export const looksLikeAbortController = (name: string): boolean => /controller$/i.test(name);

@@ -70,6 +70,8 @@ interface Start {
 
 const isReplaced = (error: ErrorRecord): boolean => has(error, Status.Replaced);
 
+const isClosedInLoop = (error: ErrorRecord): boolean => !!error.loop && has(error, Status.ClosedOrReplaced);
+
 const hasReplaced = ({ errors }: Start): boolean => errors.some(isReplaced);
 
 /**
@@ -95,9 +97,9 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
   );
   const starts = new Map<string, Start>();
   for (const { state, isThrow } of outcomes) {
-    // `catch { controller.abort(); }` has ended a loop. A call that never happens would seem to reuse its
-    // producer.
-    if (state.marks & STOPPED_BY_FAILURE && state.errors.some(({ loop }) => loop)) continue;
+    // `catch { await producer.close(); controller.abort(); }` has ended a loop. A call that never happens
+    // would seem to reuse its producer.
+    if (state.marks & STOPPED_BY_FAILURE && state.errors.some(isClosedInLoop)) continue;
     const isCalledAgain =
       !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
     const certainErrors = isCalledAgain

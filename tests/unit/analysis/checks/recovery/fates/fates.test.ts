@@ -241,6 +241,22 @@ describe('a failure stops the program', () => {
     expect(rulesFor(looping(loop, ''))).toEqual(REUSE);
   });
 
+  it.each([
+    ['const controller = new AbortController();', 'controller'],
+    ['', 'job.controller'],
+  ])('a loop goes on after one job is cancelled: %s %s', (declaration, controller) => {
+    const code = `${TRANSACT}
+      export async function work(jobs) {
+        for (const job of jobs) {
+          ${declaration}
+          try { await transact(await download(job, ${controller}.signal)); }
+          catch (error) { ${controller}.abort(); console.error(error); }
+        }
+      }`;
+
+    expect(rulesFor(code)).not.toEqual([]);
+  });
+
   const guardedBy = (guard: string, record = 'failures++;') => `${TRANSACT}
     let failures = 0, failure = null;
     setInterval(async () => {
