@@ -1,6 +1,6 @@
 /*
- * kafkajs and Platformatic can lose the first record after an abort, so a restart is wrong for a wrapper
- * around them, even if it has the Java client's methods.
+ * kafkajs and Platformatic can lose the first record after a failed send and its abort. A restart is
+ * therefore wrong for a wrapper around them, even if it has the Java client's methods.
  */
 import { dirname, join } from 'node:path';
 import { profiles } from '../../clients/index.js';

@@ -2,6 +2,7 @@
  * Collects, for recovery-suspects.ts, the errors after which a path keeps the producer: the path begins
  * another transaction on it, returns it to a pool, or leaves an entry point that may be called again. Only a
  * path with a `soleError` counts: one Kafka call has failed, which is not an abort, and nothing else has.
+ * What a second failure leads to says nothing about how the first error is handled.
  */
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { entrySiteOf } from '../../domain/sites.js';
@@ -18,7 +19,7 @@ export interface Kept {
   readonly error: ErrorRecord;
   /** Another transaction is seen to begin on the producer, or it goes back into a pool. */
   readonly isReused: boolean;
-  /** The entry point throws, so that an unknown caller may exit. */
+  /** The entry point throws, and no reuse shows that its caller goes on. An unknown caller may then exit. */
   readonly isThrown: boolean;
 }
 
@@ -98,8 +99,8 @@ export class KeptErrors {
     const cached = [...this.#unconfirmed].filter((error) =>
       error.origins.every((origin) => fates.isCached(error, origin)),
     );
-    // After `if (isFenced(error)) isStale = true`, the next call replaces the producer. Such an error is
-    // returned too, so that recovery-suspects.ts records it as the recovery that the cached errors skip.
+    // After `if (isFenced(error)) isStale = true`, the next call replaces the producer. That error is no
+    // mistake, but is returned too: recovery-suspects.ts compares it with those that keep the producer.
     const operationsWithCachedError = new Set(
       cached.flatMap(({ origins }) => origins.map(({ site }) => site)),
     );

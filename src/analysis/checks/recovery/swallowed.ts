@@ -73,7 +73,7 @@ const isHarmless = (error: ErrorRecord): boolean =>
 /** `for (const line of lines) await publish(line).catch((e) => failures.push(e))` keeps its errors. */
 const isCollectedInLoop = (error: ErrorRecord): boolean => error.loop !== undefined && has(error, STORED);
 
-/** Whether an abort cleans up after another error, or its transaction is not known to be open. */
+/** Whether an abort cleans up after another error. An exported `rollBack(tx)` is assumed to be used so. */
 function isCleanUpAbort(state: State, session: Session): boolean {
   const followsFailure = state.errors.some((error) => !isFromAbort(error));
   const isKnownOpen = session.phase === 'open' && session.begin !== undefined;

@@ -52,6 +52,7 @@ export class Lifetimes implements Observer {
    */
   mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
     const { isResultDiscarded, repeats, runsOnce } = behaviourOf(entry);
+    // The path is marked STOPPED if it has called `server.close()`, `clearInterval()` or the like.
     if (kind === 'exit' || kind === 'side' || runsOnce || state.marks & STOPPED) return false;
 
     // Nothing catches the throw in `setInterval(async () => { throw error; })`, so it ends the process.

@@ -51,6 +51,7 @@ export function holderCallsAfter(
  */
 export function eventsAfter(interpreter: Interpreter, origin: ErrorOrigin): Reaction[] {
   // `listenersOf` is the stand-in callee of every `emit()`, and `waitersOf` that of settling such a promise.
+  // An event counts if a module has any listener, or if a search of the other files finds one that recovers.
   const isHeard = ({ site, value }: Reaction): boolean =>
     interpreter.project.mayHaveListeners() ||
     isRecoveredByListener(interpreter, emissionAt(site, 'emit', constantTextOf(value)));
@@ -79,7 +80,8 @@ const hasClearedShared = (state: State): boolean =>
 export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replaced' | undefined {
   if (!has(error, Status.ClosedOrReplaced)) return undefined;
   if (has(error, Status.Replaced)) return 'replaced';
-  // A close together with `this.producer = null` makes the next call create a new producer.
+  // A close together with `this.producer = null` makes the next call create a new producer. If the
+  // client's own close has not run, the status comes from other code, which is assumed to replace it.
   return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
 }
 
