@@ -58,7 +58,7 @@ const isPassedOnAnyway = ({ error, recipient }: AbortCause): boolean =>
 
 /**
  * Whether KIP-1050 answers each of these errors with an abort. If that abort fails, the caller needs its
- * error: after the original one, it would keep the producer.
+ * error: after the original one, it would keep the producer. Only the Java client's API has those categories.
  *
  *   if (error.name === 'TransactionAbortableException') await producer.abortTransaction();
  *   throw error;
@@ -76,7 +76,7 @@ const recipientOf = (error: ErrorRecord, resultTaint: number): Recipient | undef
 function abortCauseOf(error: ErrorRecord, resultTaint: number): AbortCause | undefined {
   const { abort } = error;
   const [origin] = certainOrigins(error);
-  // An error from before the transaction has not led to its abort.
+  // Once another transaction has begun (`Restarted`), a later abort is no answer to this error.
   if (!abort || !origin || has(error, Status.Restarted)) return undefined;
   return { abort, error, origin, recipient: recipientOf(error, resultTaint) };
 }

@@ -62,6 +62,7 @@ export function useOfCurriedHandler(interpreter: Interpreter, { handler }: Error
   if (!handler?.caller || !functions?.some(({ at }) => at === handler.at)) return undefined;
   const use = userSite(handler.caller);
   const factory = functionAround(interpreter, handler.at);
+  // An inline callback is installed while the function around it runs. A factory has returned by then.
   return factory && !use.chain.some(({ at }) => encloses(factory, at)) ? use : undefined;
 }
 

@@ -40,6 +40,7 @@ function isReplacedByAbortError({ state, site }: Exit, error: ErrorRecord): bool
   // `await tx.abort().catch(log)` catches the abort's error inside the handler of this one.
   if (handler && isWithin(abortErrorHandler, handler)) return false;
 
+  // The abort's error has left this error's handler, or its own handler is where the process exits.
   const abortsInHandler =
     handler !== undefined && error.abort !== undefined && isWithin(error.abort, handler);
   return abortsInHandler || isWithin(site, abortErrorHandler);
@@ -57,7 +58,8 @@ function reportsStatus(fates: Fates, exit: Exit, error: ErrorRecord): boolean {
   if (exit.kind !== 'return' || isReplacedByAbortError(exit, error)) return false;
   return error.origins.every((origin) => {
     const reactions = fates.effectsOf(origin);
-    // `const status = await publish(record)` gets the `return 'failed'` inside the entry point.
+    // `const status = await publish(record)` gets the status inside the entry point, whose code is
+    // analysed. Only a `result`, which goes to an unknown caller, must itself report the failure.
     const isReturnedToKnownCaller =
       has(error, Status.Returned) && reactions.every(({ kind }) => kind !== 'result');
     return isReturnedToKnownCaller || reactions.some(reportsFailure);
@@ -86,7 +88,8 @@ export class CleanUpAborts {
         needsNoRecovery ||
         (has(error, Status.ClosedOrReplaced) && (reachesOtherCode || reportsStatus(fates, exit, error)));
       // After `catch (error) { isStale = true; await tx.abort().catch(log); throw error; }`, the next call
-      // replaces the producer. The `throw` is needed: `reportsStatus` would mistake the flag for a report.
+      // replaces the producer. `reportsStatus` is not asked here, because it would take the flag for a
+      // report.
       const isHandledLater = (): boolean =>
         reachesOtherCode && error.origins.every((origin) => fates.isReplacedLater(error, origin));
       appendTo(this.#verdicts, error.abort, () => isHandled || isHandledLater());

@@ -42,7 +42,7 @@ interface Suspect extends CaughtError {
   /** The path has returned from its entry point. Otherwise it has gone on to other records. */
   readonly hasReturned: boolean;
   /** The path has gone on to other records with further errors, but those have left the producer usable. */
-  readonly isOnlyFatalError: boolean;
+  readonly followsHarmlessErrors: boolean;
 }
 
 /**
@@ -189,7 +189,7 @@ export const swallowed: Check = (context) => {
         ...caught,
         origin: withDecidingHandler(caught.origin, lastFrame),
         hasReturned: false,
-        isOnlyFatalError: others.length > 0 && others.every(isHarmless),
+        followsHarmlessErrors: others.length > 0 && others.every(isHarmless),
       });
     }
   }
@@ -202,18 +202,22 @@ export const swallowed: Check = (context) => {
 
       const others = state.errors.filter((other) => other !== error);
       for (const caught of unhandledOrigins(context, state, error, others)) {
-        addSuspect({ ...caught, hasReturned: true, isOnlyFatalError: false });
+        addSuspect({ ...caught, hasReturned: true, followsHarmlessErrors: false });
       }
     }
   }
 
   /** Withdraws a report: with `true` if there is no mistake, or with a reason if the code may be right. */
-  function silenceReasonOf({ origin, error, isOnlyFatalError }: Suspect): SilenceReason | true | undefined {
+  function silenceReasonOf({
+    origin,
+    error,
+    followsHarmlessErrors,
+  }: Suspect): SilenceReason | true | undefined {
     // `await tx.abort().catch(console.warn); throw error;` may drop the error of its abort. That is wrong
     // only if the first error was harmless, and the program goes on to other records with a broken producer.
     const isFromCleanUp =
       origin.call?.table.operation === 'abort' && cleanUpAborts.has(userSite(origin.site).at);
-    if (isFromCleanUp && !isOnlyFatalError) return true;
+    if (isFromCleanUp && !followsHarmlessErrors) return true;
 
     // After `if (isFenced(error)) throw error; return false;`, callers take `false` to mean "carry on". Such
     // a handler signals a fatal error by throwing, so its result is no signal.
@@ -244,7 +248,8 @@ export const swallowed: Check = (context) => {
       // A status such as `false` is not enough from a handler that rethrows other fatal errors.
       suspects.push(...withStatus.filter(({ origin }) => fatalLists.omits(origin)));
 
-      // The advice for these handlers is to rethrow. If a script only runs to its end, it is to exit.
+      // The help asks these handlers to rethrow. It asks for an exit if all paths from a handler end a
+      // script.
       const continuingHandlers = new Set(
         suspects
           .filter((suspect) => !reachesEndOfScript(context, suspect))

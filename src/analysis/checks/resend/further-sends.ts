@@ -33,7 +33,10 @@ export class FurtherSends {
 
   /** Whether a send would also run if the failed call had succeeded. Final once all entry points have run. */
   alsoFollowsSuccess(send: Site, { loop, table }: ErrorRecord, { site }: ErrorOrigin): boolean {
+    // `loop` is set if a loop around the failed call has gone round since. It may do that only after a
+    // failure.
     const iteratesOnSuccess = !loop || this.#onSuccessPath.has(loop);
+    // After a failed sendOffsets, only a send that such a retry loop repeats counts. This one does not:
     // `while (cursor.isOpen()) { await tx.send(next()); await tx.sendOffsets(offsets).catch(log); }`
     if (table?.operation !== 'send') return iteratesOnSuccess;
     // The failed send is itself in a `catch`. No path shows what follows its success, so nothing is reported.
