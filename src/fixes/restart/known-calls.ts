@@ -31,17 +31,15 @@ export function allCallsOf(context: FixContext, fn: FunctionNode): TSESTree.Call
 }
 
 /**
- * Not every import can be resolved, so another file may call the function if it has its name in a path, as a
- * member or in a pattern. A file that only has a `function publish()` of its own does not count.
- *   const { publish } = require('@lib/orders'); // an alias that is registered at run time
+ * Not every import can be resolved, so the function's name in another file counts as a call:
+ *   const { publish } = require('@lib/publish'); // an alias that is registered at run time
  */
 function mayBeCalledElsewhere({ isImported, location }: FixContext, fn: FunctionNode): boolean {
   const ownName = lastNameOf(holderIn(fn.parent) ?? fn.id ?? fn);
-  // Other files know a default export only by the name of its file.
-  const names = [parse(location.file).name, ...(ownName && ownName !== 'exports' ? [ownName] : [])];
-  const name = `(?:${names.map((text) => text.replaceAll(/\W/g, '.')).join('|')})\\b`;
-  const mention = new RegExp(`[./'"]${name}|[{,]\\s*${name}[^{}()]*\\}\\s*(?:=|from)`);
-  return isImported() || isMainFile(location) || mayOccurInOtherFile(location, mention);
+  // Other files know `export default async function () { … }` only by the name of its file.
+  const name = ownName === undefined || ownName === 'exports' ? parse(location.file).name : ownName;
+  const word = new RegExp(`(?<!\\w)${name.replaceAll(/\W/g, '.')}(?!\\w)`);
+  return isImported() || isMainFile(location) || mayOccurInOtherFile(location, word);
 }
 
 const isClientMethod = (context: FixContext, { parent: member }: TSESTree.Node): boolean =>

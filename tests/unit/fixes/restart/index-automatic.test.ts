@@ -225,15 +225,15 @@ describe('a producer that is a parameter', () => {
   it.each<Files>([
     { 'main.js': "const { publish } = require('@lib/publish');" },
     { 'main.js': "const { audit, publish: send } = require('@lib/orders');" },
+    { 'main.js': "const publish = require('@lib/orders'); publish(producer, record);" },
+    { 'main.js': 'export function start({ publish }) { publish(producer, record); }' },
+    // A function of its own cannot be told from those by its text.
+    { 'main.js': 'async function publish() {} await publish();' },
     { 'main.js': "require('auto-load')('lib').orders.publish(producer, record);" },
     { 'package.json': '{ "main": "publish.js" }' },
     { 'package.json': '{ "main": "./publish" }' },
   ])('may come from a file whose import is not resolved: %o', (files) => {
     expect(offerFor(GIVEN, files)).toBe(SHARED);
-  });
-
-  it('does not come from a file that has its own function of that name', () => {
-    expect(offerFor(GIVEN, { 'other.js': 'async function publish() {} await publish();' })).toBe('autofix');
   });
 
   it("may come from a file that has the name of an anonymous function's file", () => {
