@@ -219,6 +219,17 @@ it.each([
   expect(new TestProject({ 'app.js': code }).lint('app.js')).toEqual(rules);
 });
 
+// knownFalse: the `await` inside a helper that the route does not await is taken for one of the route's own.
+it('reports a blocking transaction that starts background work', () => {
+  const code = `import { producer } from '@shop/bus';
+    async function audit(body) { await save(body); }
+    ${route(`try {
+      producer.beginTransaction(); producer.send(request.body); void audit(request.body); producer.commitTransaction();
+    } catch { process.exit(1); }`)}`;
+
+  expect(new TestProject({ 'app.js': code }).lint('app.js')).toEqual(['no-concurrent-transactions']);
+});
+
 it('accepts a timer whose blocking producer is replaced after an error', () => {
   const code = `import { KafkaProducer } from 'java-kafka';
     function open() {
