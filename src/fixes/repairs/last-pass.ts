@@ -59,8 +59,9 @@ export function asLastPass(context: FixContext, loop: LoopNode): Repair[] {
     .flatMap((part) => nodesIn(source, part).filter(isWritten))
     .flatMap((counter) => usesOf(source, counter))
     .some((use) => ![...loopHeadOf(loop), ...handlers].some((part) => contains(part, use)));
-  if (needsCount || ![...loopHeadOf(loop), ...limits.keys()].every((test) => canForce(context, test)))
+  if (needsCount || ![...loopHeadOf(loop), ...limits.keys()].every((test) => canForce(context, test))) {
     return [];
+  }
   return [
     { change: [...pass, ...Array.from(limits, ([test, value]) => forced(test, value))], between: handlers },
   ];

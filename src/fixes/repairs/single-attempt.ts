@@ -88,8 +88,9 @@ function asLastAttempt(context: FixContext, retry: RetryLoop): Repair | undefine
   const { loop, handler, afterFailure, failureLimits } = retry;
   const pass = singlePass(source, loop);
   if (!pass || readsCounterOnSuccess(source, retry)) return undefined;
-  if (![...loopHeadOf(loop), ...failureLimits.keys()].every((test) => canForce(context, test)))
+  if (![...loopHeadOf(loop), ...failureLimits.keys()].every((test) => canForce(context, test))) {
     return undefined;
+  }
   // An autofix needs a last attempt whose failure it can imitate. For a send, the limit must be a constant.
   const hasLastAttempt = finding.kind === 'resend' ? hasConstantAttempts(context, retry) : retry.isBounded;
   return {

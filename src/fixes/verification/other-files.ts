@@ -26,8 +26,9 @@ export function safetyForCallers(context: FixContext, after: Analysis, toOld: To
     // broken producer.
     if (after.allFindings.some(({ kind }) => kind === 'abort-after-commit')) return OTHER_FILES_CALL;
     // Here the second abort could not have succeeded, and no caller can use the producer again.
-    if (!mayNeedSecondAbort(finding) && isNeverReused(errorOutcomesOf(finding, after, toOld)))
+    if (!mayNeedSecondAbort(finding) && isNeverReused(errorOutcomesOf(finding, after, toOld))) {
       return NEEDS_REVIEW;
+    }
   }
   // The function now fails where a second attempt could succeed, so each caller must deal with a failure.
   return OTHER_FILES_CALL;

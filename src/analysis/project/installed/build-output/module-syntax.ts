@@ -121,8 +121,9 @@ class ModuleSyntax {
   /** The getters in `Object.defineProperty(exports, 'a', { get })` or `__export(exports, { a: () => a })`. */
   #gettersDefinedBy(call: AstNode, helperArgs: readonly AstNode[]): Getter[] {
     const [target, key, descriptor] = argumentsOf(call, 'defineProperty');
-    if (identifierOf(target) === 'exports')
+    if (identifierOf(target) === 'exports') {
       return [{ name: stringOf(key), getter: propertyOf(descriptor, 'get') }];
+    }
 
     const [table, getters] = helperArgs;
     if (identifierOf(table) !== (this.table ?? 'exports')) return [];
