@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { ESLint, type Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 
-const root = resolve(import.meta.dirname, '../..', '..');
+const root = resolve(import.meta.dirname, '../../..');
 const cwd = join(root, 'examples', 'monorepo');
 
 /** A configuration that the example's README shows, with the plugin as it is built. */

@@ -1,4 +1,7 @@
-/* The outbox recipe on a virtual clock, with a fake publisher. tests/system/broker runs it with the clients. */
+/*
+ * The outbox recipe on a virtual clock, with a fake publisher.
+ * tests/system/broker runs it with the clients.
+ */
 import { EventEmitter } from 'node:events';
 import { compileFunction } from 'node:vm';
 import ts from 'typescript';

@@ -1,4 +1,7 @@
-/* Runs the recipes for the Java client's API on a fake client. tests/system/broker runs them on a real one. */
+/*
+ * Runs the recipes for the Java client's API on a fake client.
+ * tests/system/broker runs them on a real one.
+ */
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';

@@ -1,4 +1,7 @@
-/* Runs the consumer recipe for the Java client's API on a fake client. tests/system/broker runs it on a real one. */
+/*
+ * Runs the consumer recipe for the Java client's API on a fake client.
+ * tests/system/broker runs it on a real one.
+ */
 import { describe, expect, it, vi } from 'vitest';
 import { javaRecipeCode, loadJavaRecipe, type Input } from '../../harness/java-recipes.js';
 import {

@@ -9,18 +9,18 @@ export interface Block {
 }
 
 function pageIn(folder: string, rule: string): string {
-  const file = path.join(import.meta.dirname, '../../../docs', folder, `${rule}.md`);
+  const file = path.join(import.meta.dirname, '../../..', folder, `${rule}.md`);
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
 
 /** The text of a rule's page; empty if there is none. */
-export const documentOf = (rule: string): string => pageIn('rules', rule);
+export const documentOf = (rule: string): string => pageIn('docs/rules', rule);
 
 /** The text of the reference on the main rules. */
-export const MAIN_RULES_REFERENCE = pageIn('reference', 'main-rules');
+export const MAIN_RULES_REFERENCE = pageIn('docs/reference', 'main-rules');
 
 /** The examples of a rule that the broker tests need and its page leaves out; empty if there are none. */
-export const brokerExamplesOf = (rule: string): string => pageIn('broker/rule-examples', rule);
+export const brokerExamplesOf = (rule: string): string => pageIn('tests/system/broker/rule-examples', rule);
 
 /** The code blocks under every second- or third-level heading with this text. */
 export function blocksUnder(text: string, heading: string): Block[] {

@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public class KafkaErrors {
     private static final List<String> PACKAGES = List.of(
-        "org.apache.kafka.common.errors",
+        "org.apache.kafka.common.errors", "org.apache.kafka.clients.producer",
         "org.apache.kafka.common",
         "org.apache.kafka.common.requests",
         "org.apache.kafka.clients.consumer",

@@ -57,7 +57,7 @@ async function oxlint(folder: string, args: readonly string[]): Promise<string> 
     await writeFile(
       config,
       JSON.stringify({
-        jsPlugins: [require.resolve('../../dist/index.cjs')],
+        jsPlugins: [require.resolve('../../../dist/index.cjs')],
         categories: { correctness: 'off' },
         rules: plugin.configs.strict.rules,
       }),

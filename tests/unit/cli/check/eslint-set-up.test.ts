@@ -1,4 +1,7 @@
-/* `check` in a project that also has ESLint. tests/system/packed/commit-hooks.test.ts runs both with a hook. */
+/*
+ * `check` in a project that also has ESLint.
+ * tests/system/packed/commit-hooks.test.ts runs both with a hook.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
