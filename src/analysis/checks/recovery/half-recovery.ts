@@ -54,8 +54,9 @@ export const halfRecovery: Check = (context) => {
   const suspects: Suspect[] = [];
 
   function noteIfBroken(event: OperationEvent, error: ErrorRecord): void {
-    const { operation, state, site, producer } = event;
-    if (operation !== 'begin' || !error.table || !has(error, Status.ClosedOrReplaced)) return;
+    const { operation, state, site, producer, runner } = event;
+    // In `runners.get(partition).run(work)`, the runner replaces its producer by itself.
+    if (operation !== 'begin' || runner || !error.table || !has(error, Status.ClosedOrReplaced)) return;
 
     const defect = defectAt(event, error);
     // With a second error, as in `tx.abort().catch(() => producer.disconnect())`, the close is the answer to

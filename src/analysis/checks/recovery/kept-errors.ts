@@ -59,8 +59,9 @@ export class KeptErrors {
   }
 
   readonly observer = {
-    operation: ({ operation, state, producer }) => {
-      const error = operation === 'begin' ? soleError(state) : undefined;
+    operation: ({ operation, runner, state, producer }) => {
+      // `runner.run(work)` replaces its own producer, so its begin is no reuse.
+      const error = operation === 'begin' && !runner ? soleError(state) : undefined;
       if (error && isKeptByHandler(error) && isOnProducer(error, producer)) this.#noteReuse(error);
     },
     retained: (state, value, target, site) => {
@@ -80,9 +81,9 @@ export class KeptErrors {
       }
       this.#kept.set(error, { error, isReused: false, isThrown: exit.kind === 'throw' });
     },
-    nextCall: ({ operation, producer }, errors) => {
+    nextCall: ({ operation, producer, runner }, errors) => {
       // The error of `queue(worker)` goes to the code that added the task, which may then exit.
-      if (operation !== 'begin' || behaviourOf(this.interpreter.entry).passesErrorsOn) return;
+      if (operation !== 'begin' || runner || behaviourOf(this.interpreter.entry).passesErrorsOn) return;
       for (const error of errors) {
         if (this.#kept.has(error) && error.producer === producer) this.#noteReuse(error);
       }

@@ -84,7 +84,8 @@ export const keptProducer: Check = (context) => {
         });
       }
     },
-    nextCall({ operation, producer, session, site }, errors) {
+    nextCall({ operation, producer, runner, session, site }, errors) {
+      if (runner) return; // `runner.run(work)` replaces its own producer
       // The next call may get another argument, as with NestJS's `context.getProducer().transaction()`.
       const siteInFirstCall = errors[0]?.origins[0]?.site; // any will do: it only identifies the entry point
       if (operation !== 'begin' || isArgument(producer, siteInFirstCall)) return;

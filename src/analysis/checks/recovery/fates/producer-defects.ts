@@ -67,7 +67,8 @@ export function mayBeRefusal(error: ErrorRecord): boolean {
 
 /** Whether an operation after a close or a replacement gets a producer that works, or will never run. */
 export function completesRecovery(event: OperationEvent, error: ErrorRecord): boolean {
-  if (!has(error, Status.ClosedOrReplaced)) return false;
+  // The begin inside `runner.run(work)` is not the program's own recovery.
+  if (event.runner || !has(error, Status.ClosedOrReplaced)) return false;
   if (event.operation !== 'begin') return isRenewal(event); // some clients are as new after a reconnect
   return !defectAt(event, error) || hasAskedToStop(event.state, error);
 }
