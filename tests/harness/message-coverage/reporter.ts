@@ -22,6 +22,7 @@ const MESSAGE_TESTS = [
   'tests/unit/analysis/engine/tables/tables.test.ts',
   'tests/unit/analysis/kafka/recognition/outside-sends.test.ts',
   'tests/unit/analysis/models/races.test.ts',
+  'tests/unit/analysis/project/generated-code.test.ts',
   'tests/unit/analysis/results/notes/kept-producers.test.ts',
 ];
 

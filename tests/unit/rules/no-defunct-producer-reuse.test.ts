@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { noDefunctProducerReuse } from '../../../src/rules/no-defunct-producer-reuse.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { lint } from '../../harness/lint.js';
+import { lint, messagesOf } from '../../harness/lint.js';
 import { messagesFrom } from '../../harness/reports.js';
 import { RuleTester } from '../../harness/rule-tester.js';
 
@@ -433,4 +433,21 @@ it('a record that is too large is no example of an error that breaks a librdkafk
       "This reuses a producer left unusable by an application-recoverable error from \`produce()\` (line 5). The handler on line 5 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
     ]
   `);
+});
+
+it('asks to initialise a new producer', () => {
+  const code = `import { KafkaProducer } from 'java-kafka';
+    const create = () => new KafkaProducer({ 'transactional.id': 'orders' });
+    export async function relay(records) {
+      let producer = create();
+      await producer.initTransactions();
+      for (const record of records) {
+        try { await producer.beginTransaction(); await producer.send(record); await producer.commitTransaction(); }
+        catch (error) { console.error(error); await producer.close(); producer = create(); }
+      }
+    }`;
+
+  expect(messagesOf(code, 'program.js').map(({ message }) => message)).toEqual([
+    'After `send()` (line 7) fails, this transaction gets a new producer that was never initialised. Wait for `initTransactions()` on each new producer before its first transaction.',
+  ]);
 });
