@@ -55,15 +55,6 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
   {
     links: ['a function that imports on demand'],
     cause:
-      'False reports: the loader hides the class of an object that has the API of kafkajs, so it is taken for a producer.',
-    programs: {
-      'lookalikes/kafka-like-in-memory-broker.mjs': '+abort-after-commit +floating +raw-offset +swallowed',
-      'lookalikes/own-kafka-module.ts': '+abort-after-commit +floating +futile-retry +left-open +swallowed',
-    },
-  },
-  {
-    links: ['a function that imports on demand'],
-    cause:
       "False reports: the loader hides that the client is Confluent's, so code that only it allows is reported.",
     programs: {
       'correct/disposal/confluent-state.ts': '+left-open',

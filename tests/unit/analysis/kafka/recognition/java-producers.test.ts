@@ -203,3 +203,28 @@ it("reports a replacement without its init with node-rdkafka's client", () => {
     'no-defunct-producer-reuse',
   );
 });
+
+it("does not judge the calls of a creation that is only assumed to have the Java client's API", () => {
+  const project = new TestProject({
+    'client.mjs': `import { createRequire } from 'node:module';
+      export const rdkafka = createRequire(import.meta.url)('node-rdkafka');
+      export const call = (target, method, ...args) =>
+        new Promise((resolve, reject) => target[method](...args, (error) => (error ? reject(error) : resolve())));`,
+    'main.mjs': `import { call, rdkafka } from './client.mjs';
+      export async function open() {
+        const producer = new rdkafka.Producer({ 'transactional.id': 'alarms' });
+        await call(producer, 'connect', {});
+        await call(producer, 'initTransactions', 10000);
+        return producer;
+      }
+      export function publish(producer, alarm) {
+        producer.beginTransaction((error) => {
+          if (error) process.exit(1);
+          producer.produce('alarms', null, alarm);
+          producer.commitTransaction((commitError) => commitError && process.exit(1));
+        });
+      }`,
+  });
+
+  expect(project.lint('main.mjs')).toEqual([]);
+});
