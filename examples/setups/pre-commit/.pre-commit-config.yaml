@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 6dd7ddcf39791d255e5b9140f6273e1171e8f471
+    rev: 883622c4f5dcd193d138cc828370c631c8903788
     hooks:
       - id: kafka-transactions
         args: [--fix]
