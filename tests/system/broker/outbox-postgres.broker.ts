@@ -179,6 +179,8 @@ describe.concurrent.each(clients)('the outbox relay with PostgreSQL and $name', 
 
       await insert(topic, '{"total": 9007199254740993}', { version: 1 });
       await untilLogged('Row 1 is set aside Error: The headers must be');
+      // The relay logs before it marks the row, and must not undo the correction below.
+      await untilAllSent();
       await database.query('UPDATE outbox SET headers = $1, set_aside = false', [{ version: '1' }]);
       await untilAllSent();
 
