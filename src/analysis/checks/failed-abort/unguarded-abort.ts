@@ -58,7 +58,7 @@ const isPassedOnAnyway = ({ error, recipient }: AbortCause): boolean =>
 
 /**
  * Whether KIP-1050 answers each of these errors with an abort. If that abort fails, the caller needs its
- * error: after the original one, it would keep the producer. Only the Java client's API has those categories.
+ * error: after the original one, it would keep the producer.
  *
  *   if (error.name === 'TransactionAbortableException') await producer.abortTransaction();
  *   throw error;

@@ -80,8 +80,7 @@ const hasClearedShared = (state: State): boolean =>
 export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replaced' | undefined {
   if (!has(error, Status.ClosedOrReplaced)) return undefined;
   if (has(error, Status.Replaced)) return 'replaced';
-  // A close together with `this.producer = null` makes the next call create a new producer. If the
-  // client's own close has not run, the status comes from other code, which is assumed to replace it.
+  // A close together with `this.producer = null` makes the next call create a new producer.
   return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
 }
 
