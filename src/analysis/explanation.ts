@@ -85,7 +85,11 @@ export interface ExplainedTransaction {
   readonly dropped: readonly DroppedFindings[];
   readonly stops: readonly Stop[];
   /** The entry points that reach it. */
-  readonly entries: readonly { readonly at: FileLine; readonly kind: EntryKind }[];
+  readonly entries: readonly {
+    readonly at: FileLine;
+    readonly kind: EntryKind;
+    readonly concurrency: string | undefined;
+  }[];
 }
 
 export interface Explanation {

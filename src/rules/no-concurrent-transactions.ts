@@ -37,15 +37,11 @@ const QUEUE = askingFor(
   'Run the transactions one at a time, through one queue that all callers of this producer share. A failed call must not stop the queue.',
 );
 
-const ADVICE: Readonly<Record<DetailOf<'concurrent'>, Advice>> = {
+const ADVICE: Readonly<Record<Exclude<DetailOf<'concurrent'>, 'jobs'>, Advice>> = {
   requests: QUEUE,
   ticks: QUEUE,
   partitions:
     'Give each partition a producer with its own transactional id, or consume one partition at a time.',
-  jobs: askingFor(
-    'queue',
-    "Set the worker's concurrency to 1, or run the producer's transactions one at a time through one queue.",
-  ),
   calls: 'Await each transaction before you begin the next.',
   consumers: askingFor(
     'queue',
@@ -61,11 +57,32 @@ const ADVICE: Readonly<Record<DetailOf<'concurrent'>, Advice>> = {
 const REMOVE_TIMEOUT =
   "Remove the queue's `timeout`: when it expires, the next transaction starts although this one is still open.";
 
-function adviceFor({ detail, timerOverlap, isInQueueWithTimeout }: Finding<'concurrent'>): Advice {
+const LIMIT_TO_ONE =
+  "Set the concurrency of the limiter or queue to 1, and run all of this producer's transactions through that one.";
+
+function adviceForJobs(setting = 'concurrency'): Advice {
+  const oneAtATime =
+    setting === 'prefetch'
+      ? 'Call `prefetch(1)` on the channel and acknowledge each message only after its transaction'
+      : `Set the worker's ${setting} to 1`;
+  return askingFor(
+    'queue',
+    `${oneAtATime}, or run the producer's transactions one at a time through one queue.`,
+  );
+}
+
+function adviceWithoutTimer({ detail, overlapSetting }: Finding<'concurrent'>): Advice {
+  if (overlapSetting === 'timeout') return REMOVE_TIMEOUT;
+  if (overlapSetting === 'limiter') return LIMIT_TO_ONE;
+  return detail === 'jobs' ? adviceForJobs(overlapSetting) : ADVICE[detail];
+}
+
+function adviceFor(finding: Finding<'concurrent'>): Advice {
+  const { detail, timerOverlap, overlapSetting } = finding;
   const isAboutTimer = timerOverlap !== undefined && ['requests', 'ticks', 'same-id'].includes(detail);
-  if (!isAboutTimer) return isInQueueWithTimeout ? REMOVE_TIMEOUT : ADVICE[detail];
+  if (!isAboutTimer) return adviceWithoutTimer(finding);
   // Without its timeout, a queue still lets each tick add the same unsent rows.
-  return isInQueueWithTimeout
+  return overlapSetting === 'timeout'
     ? advice`${REMOVE_TIMEOUT} ${TIMER_ADVICE[timerOverlap]}`
     : TIMER_ADVICE[timerOverlap];
 }

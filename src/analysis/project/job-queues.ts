@@ -1,5 +1,13 @@
 /* The job queues that are modelled. models/frameworks.ts lists the calls that register their handlers. */
 
+/** Options that make a queue run several jobs at once, if all of them are above one. */
+interface Concurrency {
+  /** A message advises setting the first to 1. */
+  readonly options: readonly string[];
+  /** The release that has removed them. */
+  readonly before?: string;
+}
+
 /** How a job queue gets its handler, and reports that the handler has failed. */
 export interface JobQueue {
   readonly packages: readonly string[];
@@ -11,8 +19,10 @@ export interface JobQueue {
   readonly emitters: RegExp;
   /** The methods of a job that reject when it fails. */
   readonly waits?: RegExp;
-  /** A number among its arguments, or the option `concurrency`, says how many jobs run at once. */
-  readonly takesConcurrency?: boolean;
+  /** Without any of these, it runs one job at a time. */
+  readonly concurrency?: readonly Concurrency[];
+  /** Instead, it delivers as many jobs at once as `channel.prefetch(count)` allows, and by default all. */
+  readonly hasPrefetch?: true;
 }
 
 const SQS = { packages: ['sqs-consumer'], emitters: /sqs-consumer/ };
@@ -23,12 +33,25 @@ export const JOB_QUEUES = {
     emitters: /bull|^@nestjs/,
     failures: /^(?:global:)?failed$|^On\w+(?:Failed|Event)$/,
     waits: /^(?:finished|waitUntilFinished)$/,
-    takesConcurrency: true,
+    concurrency: [{ options: ['concurrency'] }],
   },
-  pgBoss: { packages: ['pg-boss'], emitters: /pg-boss/ },
+  pgBoss: {
+    packages: ['pg-boss'],
+    emitters: /pg-boss/,
+    concurrency: [
+      { options: ['localConcurrency'] },
+      { options: ['teamConcurrency', 'teamSize'], before: '10' },
+    ],
+  },
   agenda: { packages: ['agenda'], emitters: /agenda/, failures: /^(?:fail|complete|retry)\b/ },
-  sqs: { ...SQS, failures: /^processing_error$/, option: 'handleMessage' },
+  sqs: {
+    ...SQS,
+    failures: /^processing_error$/,
+    option: 'handleMessage',
+    concurrency: [{ options: ['batchSize'] }],
+  },
   sqsBatch: { ...SQS, failures: /^error$/, option: 'handleMessageBatch' },
+  amqp: { packages: ['amqplib'], emitters: /amqplib/, hasPrefetch: true },
 } satisfies Record<string, JobQueue>;
 
 const QUEUES: readonly JobQueue[] = Object.values(JOB_QUEUES);
@@ -41,8 +64,18 @@ export const isQueuePackage = (name: string): boolean =>
 const EVENT = /(?:(?:\bon|\bonce|Listener)\(\s*(?:[\w$.]+,\s*)?['"`]|@)([\w:]+)/g;
 const METHOD = /\.(\w+)\(/g;
 
-/** Whether a source text may listen to the failures of a queue, or wait for a job. */
+/**
+ * Whether a library's function only tells the broker what has become of one message, as `channel.nack()`
+ * does.
+ */
+export const settlesMessage = (name: string): boolean => /^amqplib\b.*\.(?:ack|nack|reject)$/.test(name);
+
+/** The two names of amqplib's method that limits a channel's unacknowledged messages. */
+export const PREFETCH = /^(?:prefetch|qos)$/;
+
+/** Whether a source text may listen to the failures of a queue, wait for a job, or set a prefetch count. */
 export function mayWatchJobs(code: string): boolean {
+  if (/\.(?:prefetch|qos)\(/.test(code)) return true;
   const namesOf = (pattern: RegExp): string[] => Array.from(code.matchAll(pattern), ([, name = '']) => name);
   const events = namesOf(EVENT);
   return QUEUES.some(({ packages, failures, waits }) => {

@@ -93,7 +93,12 @@ function transactionLines(
     `${place}  Transaction${within === undefined ? '' : ` in \`${within}\``}${origin}`,
     ...indented([
       `Client: ${client} (${evidenceText(evidence, file)})`,
-      ...new Set(entries.map(({ at, kind }) => `Entry point: ${file.lineTextOf(at)}, ${entryText(kind)}`)),
+      ...new Set(
+        entries.map(
+          ({ at, kind, concurrency }) =>
+            `Entry point: ${file.lineTextOf(at)}, ${entryText(kind, concurrency)}`,
+        ),
+      ),
       ...section(
         'Reports',
         reports.map((report) => reportText(report, file)),

@@ -21,6 +21,26 @@ const printed = async (...args: string[]): Promise<string> => (await invoked(['r
 const dependingOn = (...names: string[]): string =>
   JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '*'])) });
 
+it.each([...RUNNER_CLIENTS, 'kip-1050'] as const)(
+  'reports the publisher for %s in a route, without its queue',
+  (client) => {
+    const recipe = recipeSource(client, 'publisher');
+    const withoutQueue = recipe.replace(
+      /const result = queue\.then\(\(\) => (.*)\);\n.*\n/,
+      'const result = $1;\n',
+    );
+    const javaPublisher = `import { KafkaProducer } from 'acme-kafka';
+const { publish } = createPublisher(() => new KafkaProducer({ 'transactional.id': 'orders-0' }));`;
+    const route = `import express from 'express';
+${client === 'kip-1050' ? javaPublisher : ''}
+express().post('/orders', (request) => publish(request.body));`;
+    const rulesOn = (code: string) => lint(`${code}\n${route}`, 'example.ts').map(({ rule }) => rule);
+
+    expect(rulesOn(recipe)).toEqual([]);
+    expect(rulesOn(withoutQueue)).toEqual(['no-concurrent-transactions']);
+  },
+);
+
 describe.each(RECIPES)('the recipe for %s, %s', (client, name) => {
   it('is printed as its page has it', async () => {
     expect(await printed(name, '--client', client)).toBe(recipeSource(client, name));

@@ -2,13 +2,14 @@
  * Recognises what may keep two invocations of an entry point from running their transactions at once. Any of
  * these is called a lock:
  *
- *   if (isBusy) return;                       // a test of a shared flag
+ *   if (isBusy) return;                       // a shared flag, if shared-flags.ts agrees
  *   tail = tail.then(transact);               // a promise queue
  *   const release = await mutex.acquire();    // a library's lock
  *   await withLock(transact);                 // an unknown wrapper
  *
  * Nothing proves that the lock works. A possible lock is enough to silence `no-concurrent-transactions`.
  */
+import { oncePer } from '../../../support/memoize.js';
 import {
   looksLikeDatabaseTransaction,
   looksLikeReading,
@@ -24,17 +25,21 @@ import {
   hasFlag,
   isCreatedJavaProducer,
   libraryNameOf,
+  nameIn,
   ownersOf,
   shapeOf,
   constantTextOf,
+  untyped,
   type Value,
 } from '../../domain/values.js';
+import { hasWrites } from '../../engine/calls/skipped-effects.js';
 import type { Entry, Interpreter, Invocation } from '../../engine/interpreter.js';
 import { mayBeTested } from '../../ir/uses.js';
 import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
 import { isRequestBody } from '../../models/request-bodies.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
+import { SharedFlags } from './shared-flags.js';
 import { SkippedHelpers } from './skipped-helpers.js';
 import { divergence, isBefore } from '../queries/report-sites.js';
 
@@ -83,11 +88,8 @@ const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
     return !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site));
   });
 
-/** Whether a value that is shared may be a lock: a flag or a promise. */
-const isLockLike = (state: State, value: Value): boolean =>
-  value.kind === 'promise' ||
-  (value.kind === 'constant' && value.value === true) ||
-  state.get(value)?.kind === 'deferred';
+const isFlagOrPromise = (value: Value): boolean =>
+  value.kind === 'promise' || (value.kind === 'constant' && value.value === true);
 
 /**
  * The part of a library function's name that names its object or package: `async-sema:Sema().` for
@@ -119,7 +121,7 @@ const isTestOfQuery = (test: Value): boolean =>
     : QUERY_RESULT.test(libraryNameOf(test) ?? '') && !hasWritingSql(test);
 
 /** Observes a run, marks the paths that pass a possible lock, and says where that lock is. */
-export class Locks {
+class Locks {
   /**
    * The values read from shared locations that are reassigned. Awaiting one may be a promise queue, as in
    * `tail = tail.then(task)`.
@@ -136,9 +138,15 @@ export class Locks {
   readonly #firstLocks = new Map<Entry | undefined, SilenceReason | undefined>();
   /** All the possible locks that some path passes. */
   readonly #sites = new Set<Site>();
+  /** The calls of a client's `connect()`. */
+  readonly #connects = new Set<Site>();
   readonly #helpers: SkippedHelpers;
+  readonly #flags: SharedFlags;
+  /** For each begin, the flags before it that turn out to be locks. */
+  readonly #flagLocks = new Map<Site, () => Site[]>();
 
   constructor(private readonly interpreter: Interpreter) {
+    this.#flags = new SharedFlags(interpreter);
     this.#helpers = new SkippedHelpers(interpreter, MAY_HOLD_LOCK, ({ state, site }) => {
       this.#noteLock(state, site, 'lock-name');
     });
@@ -150,6 +158,20 @@ export class Locks {
     if (!this.#firstLocks.has(this.interpreter.entry)) {
       this.#firstLocks.set(this.interpreter.entry, silenceReasonAt(site, reason));
     }
+  }
+
+  #noteFlag(state: State, site: Site): void {
+    // A skipped helper such as `await takeTurn()` is executed alone, so its release cannot be seen.
+    if (this.#helpers.isRunning) this.#noteLock(state, site);
+    else this.#flags.noteUse(site);
+  }
+
+  /**
+   * Whether a promise waits for a connection: `new Promise((resolve) => producer.connect().on('ready',
+   * resolve))`.
+   */
+  #isSetUpPromise(value: Value): boolean {
+    return value.kind === 'object' && [...this.#connects].some((connect) => isWithin(connect, value.site));
   }
 
   /** Whether a value comes from the `trx` of `db.transaction(async (trx) => …)`. */
@@ -185,7 +207,7 @@ export class Locks {
     branched: (state, test, { loopExit }, site) => {
       // A test of a shared or a local flag, as in `if (isBusy) return`. A loop's own test does not count.
       if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit && !isTestOfQuery(test)) {
-        this.#noteLock(state, site);
+        this.#noteFlag(state, site);
       }
     },
     readShared: (value) => {
@@ -196,13 +218,26 @@ export class Locks {
       const isTestedCounter =
         hasFlag(value, Flag.Counter) &&
         mayBeTested(at, this.interpreter.project.moduleOf(at.file)?.functions ?? []);
-      if (isTestedCounter || isLockLike(state, value)) this.#noteLock(state, site);
+      const isDeferred = state.get(value)?.kind === 'deferred';
+      if (isTestedCounter || (isDeferred && !this.#isSetUpPromise(value))) this.#noteLock(state, site);
+      else if (isDeferred || isFlagOrPromise(value)) this.#noteFlag(state, site);
+      // `published++` and `lastCommit = Date.now()` release nothing.
+      if (!hasFlag(value, Flag.Counter | Flag.Volatile)) this.#flags.noteWrite(state, site);
+    },
+    called: ({ name, invocation }) => {
+      if (name === 'connect') this.#connects.add(invocation.site);
+    },
+    calledNext: (state, site) => {
+      this.#flags.noteStart(state, site);
     },
     awaited: (state, value, { site }) => {
       const mayWait =
         isUnknownWait(state, value) && !this.#isDatabaseStatement(value) && !isAfterOwnBegin(state, site);
-      // `defer` sets aside the wait for a skipped function of the project, to judge it by its body later.
-      if (this.#reassignedValues.has(value) || (mayWait && !this.#helpers.defer(value, site))) {
+      const isCached = this.#reassignedValues.has(value) || nameIn(untyped(value), 'shared') !== undefined;
+      if (isCached || this.#isSetUpPromise(value)) {
+        this.#noteFlag(state, site);
+      } else if (mayWait && !this.#helpers.defer(value, site)) {
+        // `defer` sets aside the wait for a skipped function of the project, to judge it by its body later.
         this.#noteLock(state, site);
       }
       this.#awaited.add(libraryNameOf(value));
@@ -210,6 +245,10 @@ export class Locks {
     calledUnknown: (callee, call, isWrapper) => {
       const { state, site } = call;
       this.#helpers.noteCall(callee, call);
+      // A skipped `gate.leave()` may clear a flag.
+      if (callee.kind === 'closure' && hasWrites(this.interpreter, callee)) {
+        this.#flags.noteWrite(state, site);
+      }
       const name = libraryNameOf(callee);
       const path = call.code?.path ?? [];
       // `db.transaction(callback)` is no lock, unless that database runs one transaction at a time.
@@ -225,7 +264,25 @@ export class Locks {
     },
   };
 
-  /** What may be a lock on the path to a site: a flag, a wait, a wrapper or a library's queue. */
+  noteBegin(state: State, begin: Site): void {
+    this.#flags.noteStart(state, begin);
+    if (!this.#flagLocks.has(begin)) this.#flagLocks.set(begin, this.#flags.locksBefore(begin));
+  }
+
+  /**
+   * A flag or a shared promise that is a lock around a begin. Final once all entry points have run.
+   *
+   * @param call - If it is given, only a lock inside this call counts.
+   */
+  flagLockOf(begin: Site, call?: Site): SilenceReason | undefined {
+    const locks = this.#flagLocks.get(begin)?.() ?? [];
+    return silenceReasonAt(
+      locks.find((lock) => !call || isWithin(lock, call)),
+      'lock',
+    );
+  }
+
+  /** What may be a lock on the path to a site: a wait, a wrapper or a library's queue. */
   lockBefore({ marks }: State, site: Site): SilenceReason | undefined {
     if (marks & MAY_HOLD_LOCK) {
       return this.#firstLocks.get(this.interpreter.entry) ?? silenceReasonAt(site, 'lock');
@@ -251,13 +308,19 @@ export class Locks {
   /**
    * Where an entry point seems to take a library's lock: it awaits a library function before its
    * transaction, and makes a call that may release it afterwards.
+   *
+   * @param call - If it is given, the release must be inside this call. The `db.end()` after
+   *   `await Promise.all(stores.map(backfill))` releases nothing between those calls.
    */
-  libraryLockOf(entry: Site): SilenceReason | undefined {
+  libraryLockOf(entry: Site, call: Site | undefined): SilenceReason | undefined {
     const { before = [], after = [] } = this.#libraryCalls.get(entry) ?? {};
+    const releases = [...after].filter(([, site]) => !call || isWithin(site, call));
     const taken = [...before].find(
       ([earlier]) =>
-        this.#awaited.has(`${earlier}()`) && [...after].some(([later]) => mayRelease(later, earlier)),
+        this.#awaited.has(`${earlier}()`) && releases.some(([later]) => mayRelease(later, earlier)),
     );
     return silenceReasonAt(taken?.[1], 'lock');
   }
 }
+
+export const locksOf = oncePer((interpreter: Interpreter) => new Locks(interpreter));

@@ -47,10 +47,14 @@ export class SkippedHelpers {
     private readonly noteLockByName: (call: Invocation) => void,
   ) {}
 
+  get isRunning(): boolean {
+    return this.#running.length > 0;
+  }
+
   noteCall(callee: Value, call: Invocation): void {
     const { state, site } = call;
     const isReadable = callee.kind === 'closure' || this.interpreter.isLazy(callee);
-    if (this.#running.length > 0 && !isReadable && this.namesLock(call)) this.noteLockByName(call);
+    if (this.isRunning && !isReadable && this.namesLock(call)) this.noteLockByName(call);
     // Only a helper that is called before the transaction can be its lock.
     if (state.hasTransactionOrError || !isReadable) return;
     const key = structuralValueOf(this.interpreter.values, state, callee);

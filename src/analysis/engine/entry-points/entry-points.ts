@@ -10,12 +10,13 @@ import { capturedCells, reachable } from '../../domain/reachability.js';
 import { encloses, Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
-import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
+import type { Decorator, IrFunction, IrModule, Location } from '../../ir/instructions.js';
 import { isModelCode } from '../../project/project.js';
 import { mayHandleErrorsOf } from '../../selection/relevance.js';
 import { costlyMainsOf } from '../calls/allowances.js';
 import type { Budget } from '../limits/budget.js';
 import { withGlobalMiddleware } from '../servers/global-middleware.js';
+import { concurrencyOfDecorator } from './concurrency.js';
 import { behaviourOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from '../imports.js';
 import { invoke, type Result } from './invoke.js';
@@ -51,6 +52,8 @@ export class EntryPoints {
    * where either of the two reaches a transaction. They are treated as this module's functions.
    */
   readonly #templates = new Set<IrFunction>();
+  /** The routes of the top level that led to no transaction when they were registered. */
+  readonly #idleRoutes = new Map<Value, Registration>();
   /** The running entry point has not yet reached a transaction that is checked in its own file. */
   #isSearching = true;
 
@@ -154,13 +157,15 @@ export class EntryPoints {
     const prototype = entry.receiver && shared.get(entry.receiver)?.prototype;
     const owner = prototype && shared.get(prototype)?.fields.get('constructor');
     const ofClass = owner?.kind === 'closure' ? owner.fn.decorators : [];
-    const registrar = [
-      ...decorators.map(({ specifier, name = '' }) => `${specifier}:${name}`),
+    const nameOf = (decorator: Decorator): string => {
+      const name = `${decorator.specifier}:${decorator.name ?? ''}`;
       // A class's decorator may register one of its methods, as `@Processor()` does with `process`.
-      ...ofClass.map(({ specifier, name = '' }) => `${specifier}:${name}().${method}`),
-    ].find((name) => models.entryKindOf(name, at.file));
-    if (!registrar) return undefined;
+      return ofClass.includes(decorator) ? `${name}().${method}` : name;
+    };
+    const registering = [...decorators, ...ofClass].find((each) => models.entryKindOf(nameOf(each), at.file));
+    if (!registering) return undefined;
 
+    const registrar = nameOf(registering);
     const kind = models.entryKindOf(registrar, at.file);
     const isController = models.isControllerPackage(registrar);
     const inherited = ofClass.filter(({ specifier }) => models.isControllerPackage(specifier));
@@ -172,16 +177,12 @@ export class EntryPoints {
     // An unknown decorator or base class may react to a failed job. The method's place stands for it.
     const supervisor =
       queue && (isWrapped || hasUnknownBase(this.interpreter, prototype, queue)) ? at : undefined;
-    if (queue && isSupervised(this.interpreter, entry.callee, queue, supervisor)) return undefined;
-    return (
-      kind && {
-        ...entry,
-        kind,
-        isScheduled,
-        isController,
-        middleware: isWrapped ? [values.term('unknown')] : [],
-      }
-    );
+    const concurrency = queue && concurrencyOfDecorator(queue, registering, at.file);
+    const middleware = isWrapped ? [values.term('unknown')] : [];
+    if (queue && isSupervised(this.interpreter, entry.callee, queue, supervisor)) {
+      return concurrency === undefined ? undefined : { ...entry, kind: 'callback', concurrency, middleware };
+    }
+    return kind && { ...entry, kind, concurrency, isScheduled, isController, middleware };
   }
 
   /** If a framework or a platform calls an exported function, the entry point as that calls it. */
@@ -219,7 +220,7 @@ export class EntryPoints {
     const earlier = this.#queue.findIndex(
       ({ callee, kind }) => callee === entry.callee && kind === 'callback',
     );
-    if ((entry.route || entry.kind === 'job' || entry.kind === 'concurrent-job') && earlier >= 0) {
+    if ((entry.route || entry.kind === 'job') && earlier >= 0) {
       this.#queue[earlier] = entry;
       return;
     }
@@ -239,6 +240,10 @@ export class EntryPoints {
    * otherwise.
    */
   #placeOfImportedHandler(state: State, handler: Value, registration: Site): Location | undefined {
+    // A base class may register a handler that passes its errors to this module's `onFailure()`.
+    if (handler.kind === 'closure' && this.#templates.has(handler.fn)) {
+      return placeOfErrorCallback(this.interpreter, state, handler, registration);
+    }
     if (!isRelevant(this.interpreter, handler) || this.#isOwnRelevantFunction(state, handler)) {
       return undefined;
     }
@@ -254,7 +259,7 @@ export class EntryPoints {
     if (interpreter.isValuesOnly || interpreter.previous) return;
     if (value.kind === 'constant' || value.kind === 'term') return;
 
-    const isRepeated = site && behaviourOf(registration).repeats;
+    const isRepeated = site && (behaviourOf(registration).repeats ?? registration.concurrency);
     const at = isRepeated ? this.#placeOfImportedHandler(state, value, site) : undefined;
     if (at) {
       publish(interpreter, state, [value]);
@@ -268,6 +273,9 @@ export class EntryPoints {
         (part) => this.#isOwnRelevantFunction(state, part) || this.#isRelevantClass(state, part),
       )
     ) {
+      if (registration.route && interpreter.entry?.kind === 'module') {
+        this.#idleRoutes.set(value, registration);
+      }
       return;
     }
     publish(interpreter, state, [value]);
@@ -473,6 +481,12 @@ export class EntryPoints {
     for (const wired of this.wiring.entries) {
       interpreter.coverage.registered(wired.callee.fn);
       this.#queue.push(wired);
+    }
+    // A plugin's `decorate('publish', …)` is known only now, and with it the routes that call
+    // `app.publish()`.
+    const routes = interpreter.attached.size > 0 ? [...this.#idleRoutes] : [];
+    for (const [route, registration] of routes) {
+      this.expose(new State(interpreter.shared), route, registration);
     }
   }
 

@@ -171,6 +171,6 @@ export function registerHandlers(interpreter: Interpreter, event: ClientCall): v
     // `consumer.consume((error, record) => …)`
     interpreter.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });
   } else if (isListening(event) && second) {
-    register(interpreter, second, invocation, 'fire-and-forget');
+    register(interpreter, second, invocation, { kind: 'fire-and-forget' });
   }
 }

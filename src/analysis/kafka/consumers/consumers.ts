@@ -26,7 +26,7 @@ export function consumerKind(
   const resolvesOffsets =
     name === 'eachMessage' || ['absent', true].includes(read('eachBatchAutoResolve') as string);
   const partitions = read('partitionsConsumedConcurrently');
-  const kind = resolvesOffsets ? 'consumer' : 'job';
+  const kind = resolvesOffsets ? 'consumer' : 'batch';
   return typeof partitions === 'number' && partitions > 1 ? `parallel-${kind}` : kind;
 }
 

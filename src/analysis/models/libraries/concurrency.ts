@@ -9,6 +9,9 @@ const LOCKS = ['Mutex', 'MutexInterface', 'Semaphore', 'SemaphoreInterface', 'wi
 /** The function of the model that runs a task which can overlap with the next only after a timeout. */
 export const RUN_UNTIL_TIMEOUT = 'runUntilTimeout';
 
+/** The function of the model that runs a task of a limiter or a queue whose concurrency is above one. */
+export const RUN_IN_PARALLEL = 'runInParallel';
+
 export const CONCURRENCY: Library = {
   source: `
 async function callInTurn(fn, ...args) {
@@ -62,9 +65,15 @@ async function map(items, mapper, options) {
   if (options?.stopOnError !== false) return await Promise.all(results);
   return await mapInTurn(results, (result) => result, options);
 }
+function ${RUN_IN_PARALLEL}(task, ...args) {
+  return task(...args);
+}
 async function limit(fn, ...args) {
   const isShared = isAboveOne(optionOf(this)) || isAboveOne(optionOf(this, 'concurrency'));
-  return await (isShared ? fn(...args) : callInTurn(fn, ...args));
+  return await (isShared ? ${RUN_IN_PARALLEL}(fn, ...args) : callInTurn(fn, ...args));
+}
+function limitEach(items, mapper) {
+  return Promise.all(Array.from(items).map((item, index) => limit.call(this, mapper, item, index)));
 }
 function lacks(queue, name) {
   const option = optionOf(queue, name);
@@ -103,7 +112,8 @@ async function enqueue(task, options) {
   const mayTimeOut = hasDeadline(this, options) || hasDeadline(other, options);
   let result;
   if (isUnlimited || isAboveOne(optionOf(this, 'concurrency'))) {
-    result = task({});
+    // With a timeout, a concurrency of 1 would not keep the tasks apart either, so no message advises it.
+    result = mayTimeOut ? task({}) : ${RUN_IN_PARALLEL}(task, {});
   } else if (mayTimeOut && !isInTransaction()) {
     // A task that times out frees its slot. If it is part of a transaction, the overlap is harmless, because
     // that transaction must be aborted anyway.
@@ -125,6 +135,8 @@ async function onIdle() {
     'bluebird:map': 'map',
     'p-limit:()': 'limit',
     'p-limit:LimitFunction()': 'limit',
+    'p-limit:().map': 'limitEach',
+    'p-limit:LimitFunction().map': 'limitEach',
     'p-queue:().add': 'enqueue',
     'p-queue:().addAll': 'enqueueAll',
     'p-queue:().onIdle': 'onIdle',

@@ -8,6 +8,7 @@ import { DISPOSABLE_STACK } from './disposable-stack.js';
 import { ES_TOOLKIT } from './es-toolkit.js';
 import { EXPONENTIAL_BACKOFF } from './exponential-backoff.js';
 import { GENERIC_POOL } from './generic-pool.js';
+import { HONO } from './hono.js';
 import type { Library } from './library.js';
 import { MEMBERSHIP } from './membership.js';
 import { NEVERTHROW } from './neverthrow.js';
@@ -32,6 +33,7 @@ export const LIBRARIES: readonly Library[] = [
   ES_TOOLKIT,
   EXPONENTIAL_BACKOFF,
   GENERIC_POOL,
+  HONO,
   MEMBERSHIP,
   NEVERTHROW,
   NODE_RETRY,

@@ -177,8 +177,8 @@ function transactionsOf(
         stops: merged(stops, calleeAt, testAt)
           .filter((stop) => !dropped.some(({ at, reason }) => at === stop.at && reason === stop.reason))
           .map(withGuess),
-        entries: [...recording.entries].flatMap(([entrySite, kind]) =>
-          entrySites.has(entrySite) ? { at: entrySite.at, kind } : [],
+        entries: [...recording.entries].flatMap(([entrySite, { kind, concurrency }]) =>
+          entrySites.has(entrySite) ? { at: entrySite.at, kind, concurrency } : [],
         ),
       },
     ];

@@ -14,9 +14,8 @@ import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { rowsIn } from '../../domain/variants.js';
-import type { EntryKind } from '../../engine/entry-points/entry-kinds.js';
 import { errorsIn } from '../../engine/errors/error-flow.js';
-import type { Exit } from '../../engine/interpreter.js';
+import type { Entry, Exit } from '../../engine/interpreter.js';
 import { lastingVariants } from '../../kafka/errors/effects.js';
 import type { Observer } from '../../kafka/events.js';
 import { isPeriodicSend } from '../../kafka/records/periodic-sends.js';
@@ -42,7 +41,7 @@ export interface Recording {
   readonly stops: Map<string, RecordedStop>;
   readonly operations: Map<string, OperationCall>;
   /** How each entry point with an operation is called. */
-  readonly entries: Map<Site, EntryKind>;
+  readonly entries: Map<Site, Entry>;
   /** Where each producer was made. */
   readonly creations: Map<Value, Site>;
   /** The calls of unknown code, with the names that spell each callee. */
@@ -162,7 +161,7 @@ export function recordStops(
     },
     operation(event) {
       const { call, site, state } = event;
-      if (interpreter.entry) entries.set(entrySiteOf(site), interpreter.entry.kind);
+      if (interpreter.entry) entries.set(entrySiteOf(site), interpreter.entry);
       operations.set(`${site.id} ${call.begin?.id ?? ''}`, call);
 
       for (const error of state.errors) {

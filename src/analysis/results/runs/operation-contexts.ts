@@ -1,6 +1,6 @@
 /* Records how each operation is reached: by which entry point, and whether it is behind a lock. */
 import type { CheckContext } from '../../checks/check.js';
-import { MAY_HOLD_LOCK } from '../../checks/usage/locks.js';
+import { locksOf, MAY_HOLD_LOCK } from '../../checks/usage/locks.js';
 import type { Site } from '../../domain/sites.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { kindOf } from '../../kafka/api.js';
@@ -40,6 +40,12 @@ export function recordContexts(
       // `locked` has no entry for an operation that is reached only after an error.
       const mayBeSerialised = locked.get(site) ?? true;
       contexts.set(site, { entry, mayBeSerialised, connectsOwner: connecting.has(entry) });
+    },
+    finish() {
+      // Whether a flag is a lock depends on the code after the begin.
+      for (const [site, context] of contexts) {
+        if (locksOf(interpreter).flagLockOf(site)) contexts.set(site, { ...context, mayBeSerialised: true });
+      }
     },
   };
 }

@@ -43,7 +43,7 @@ it.each([
   [
     'a busy flag',
     timer('let isBusy = false; export const set = (to) => { isBusy = to; };', EXIT, 'CAUSE', 100),
-    'if (isBusy) return;',
+    'if (isBusy) return; isBusy = true;',
   ],
   [
     'judging only by names',

@@ -1,0 +1,91 @@
+/*
+ * Reads whether a job queue calls its handler for several jobs at once. A concurrency that is not known, such
+ * as one from the environment, counts as one job at a time.
+ */
+import { libraryNameOf, type Value } from '../../domain/values.js';
+import type { Call, Decorator } from '../../ir/instructions.js';
+import { isOlderThan } from '../../project/installed/releases.js';
+import { PREFETCH, type JobQueue } from '../../project/job-queues.js';
+import { find, nodesOf, type Node } from '../../project/references.js';
+import type { Interpreter, Invocation } from '../interpreter.js';
+import { asWritten } from '../objects/overrides.js';
+
+const isAboveOne = (limit: unknown): boolean => typeof limit === 'number' && limit > 1;
+
+function constantOf(value: Value): unknown {
+  const written = asWritten(value);
+  return written.kind === 'constant' ? written.value : undefined;
+}
+
+/** The option with which a queue runs several jobs at once, if `read` gives it a value above one. */
+function optionAboveOne(
+  queue: JobQueue,
+  file: string,
+  read: (option: string) => unknown[],
+): string | undefined {
+  const isInstalled = (before: string | undefined): boolean =>
+    before === undefined || queue.packages.some((name) => isOlderThan(file, name, before));
+  return queue.concurrency?.find(
+    ({ options, before }) => options.every((option) => read(option).some(isAboveOne)) && isInstalled(before),
+  )?.options[0];
+}
+
+/** The count in `channel.prefetch(10)` or `channel.prefetch(PREFETCH)`. Undefined if it is not known. */
+function countOf(call: Call, { module, sources }: Node): unknown {
+  const argument = call.args[0]?.value;
+  const source = sources.get(argument)?.code;
+  const writes = source?.op === 'read' ? find(module, 'write', source.variable) : [];
+  const [write, laterWrite] = writes.map(({ code }) => code);
+  const count = write?.op === 'write' && !laterWrite ? write.from : argument;
+  return typeof count === 'object' ? count.constant : undefined;
+}
+
+/** The counts of all calls of `prefetch()` in the package. Any of them may be for the consumer's channel. */
+function prefetchCounts({ project }: Interpreter): unknown[] {
+  const modules = project.errorHandlerFiles().flatMap((file) => project.load(file) ?? []);
+  return modules.flatMap((module) =>
+    module.functions
+      .flatMap((fn) => nodesOf(fn, module))
+      .flatMap((node) => {
+        const { code } = node;
+        const isPrefetch = code.op === 'call' && PREFETCH.test(code.path.at(-1) ?? '');
+        return isPrefetch ? [countOf(code, node)] : [];
+      }),
+  );
+}
+
+/** A channel delivers without a limit, unless it has a prefetch count. */
+function deliversSeveral(interpreter: Interpreter, { receiver }: Invocation): boolean {
+  const counts = prefetchCounts(interpreter);
+  // A channel that is known only by its type may come from a package that has set its count.
+  if (counts.length === 0) return /\.create\w*Channel\(\)$/.test(libraryNameOf(receiver) ?? '');
+  return counts.every(isAboveOne);
+}
+
+/**
+ * The setting that lets jobs overlap in a call such as `new Worker('orders', handler, { concurrency: 10 })`.
+ */
+export function concurrencyOfCall(
+  interpreter: Interpreter,
+  queue: JobQueue,
+  call: Invocation,
+): string | undefined {
+  if (queue.hasPrefetch) return deliversSeveral(interpreter, call) ? 'prefetch' : undefined;
+  const { state, args, site } = call;
+  return optionAboveOne(queue, site.at.file, (option) =>
+    args.map((arg) => {
+      // Bull takes a number in place of the option: `queue.process(10, handler)`.
+      const given = state.get(arg)?.fields.get(option) ?? arg;
+      return constantOf(interpreter.force(state, given));
+    }),
+  );
+}
+
+/** The setting that lets jobs overlap in a decorator such as `@Processor('orders', { concurrency: 10 })`. */
+export function concurrencyOfDecorator(
+  queue: JobQueue,
+  { numbers }: Decorator,
+  file: string,
+): string | undefined {
+  return optionAboveOne(queue, file, (option) => [numbers.get(option)]);
+}

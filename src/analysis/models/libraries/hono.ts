@@ -1,0 +1,30 @@
+import { sameNames, type Library } from './library.js';
+
+/**
+ * hono 4.13, helper/factory/index.js. The presets `hono/tiny` and `hono/quick` differ only in their router.
+ */
+export const HONO: Library = {
+  source: `
+function Hono(options) {
+  const Application = libraryValue('hono:Hono');
+  return new Application(options);
+}
+function createFactory(init) {
+  return {
+    createApp(options) {
+      const app = Hono(options);
+      init?.initApp?.(app);
+      return app;
+    },
+    createMiddleware: (middleware) => middleware,
+    createHandlers: (...handlers) => handlers,
+  };
+}
+`,
+  exports: {
+    ...sameNames('hono/tiny:', ['Hono']),
+    ...sameNames('hono/quick:', ['Hono']),
+    ...sameNames('hono/factory:', ['createFactory']),
+  },
+  isParallel: true,
+};
