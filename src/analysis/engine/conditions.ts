@@ -16,13 +16,17 @@ export type Split = readonly [State | undefined, State | undefined];
 const startsNullish = ({ op, args }: Term): boolean => op === 'shared' && args.length > 1;
 
 /**
- * Whether an unknown value was taken for a producer, and a call on it has failed. It is then an object, so
- * `if (producer)` holds.
+ * Whether an unknown value was taken for a producer, and a call on it has failed or has closed it. It is then
+ * an object, so `if (producer)` holds.
  */
-const isFailedProducer = ({ errors }: State, value: Value | undefined): boolean =>
-  errors.some(
-    ({ producer }) => producer.kind === 'term' && producer.op === 'typed' && producer.args[0] === value,
+function isFailedProducer({ errors, sessions }: State, value: Value | undefined): boolean {
+  const isTyped = (producer: Value): boolean =>
+    producer.kind === 'term' && producer.op === 'typed' && producer.args[0] === value;
+  return (
+    errors.some(({ producer }) => isTyped(producer)) ||
+    sessions.some(({ producer, isClosed }) => isClosed && (producer === value || isTyped(producer)))
   );
+}
 
 const comparesWithConstant = ({ op, args }: Term): boolean => op === '===' && args[1]?.kind === 'constant';
 

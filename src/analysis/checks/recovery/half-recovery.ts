@@ -17,6 +17,7 @@
  */
 import { profileOf } from '../../../clients/index.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import { reachable } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import { creationSiteOf } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
@@ -49,6 +50,18 @@ function wouldSeeRepair({ interpreter, producer, client }: OperationEvent, error
   return profileOf(client).isJavaPort === true && isSameCall && isOnlyClosed;
 }
 
+/**
+ * Whether a call has closed the producer of `producers.get(tenant)` and left its entry. The second call has
+ * the same arguments, so it gets that very producer.
+ */
+function isLeftInMap({ interpreter, state, producer }: OperationEvent, defect: Defect): boolean {
+  if (defect !== 'closed' || interpreter.previous === undefined) return false;
+  return [...state.heap.values()].some(
+    ({ kind, fields }) =>
+      kind === 'map' && reachable(interpreter.values, state, fields.values(), 'data').has(producer),
+  );
+}
+
 export const halfRecovery: Check = (context) => {
   const { interpreter, fates } = context;
   const suspects: Suspect[] = [];
@@ -65,8 +78,9 @@ export const halfRecovery: Check = (context) => {
 
     // Only an error that leaves the producer unusable for the next transaction needs a recovery.
     const origins = certainOrigins(error, lastingVariants(error.table));
+    if (origins.length === 0) return;
     // `producers[tenant]` is one value for several producers, so this begin may get a working one.
-    if (origins.length === 0 || isOneOfSeveral(interpreter, state, producer)) return;
+    if (isOneOfSeveral(interpreter, state, producer) && !isLeftInMap(event, defect)) return;
     for (const origin of origins) suspects.push({ error, origin, begin: site, defect });
   }
 

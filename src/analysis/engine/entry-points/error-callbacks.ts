@@ -71,8 +71,7 @@ export function placeOfErrorCallback(
   registration: Site,
 ): Location | undefined {
   const { linted } = interpreter.project;
-  const call = registration.chain.findLast(({ at }) => at.file === linted.file);
-  const module = call && interpreter.project.moduleOf(registration.at.file);
+  const module = interpreter.project.moduleOf(registration.at.file);
   if (!module || module === linted) {
     return undefined;
   }
@@ -84,8 +83,9 @@ export function placeOfErrorCallback(
 
   const isLogger = (callback: Value): boolean =>
     !isCallable(callback) && interpreter.models.isLogger([], libraryNameOf(callback));
+  const call = registration.chain.findLast(({ at }) => at.file === linted.file);
   // `console.error` and an imported function have no code in this file, so the call is reported instead.
   return callbacks.some((callback) => isLogger(callback) || interpreter.isLazy(callback))
-    ? call.at
+    ? call?.at
     : undefined;
 }

@@ -9,7 +9,7 @@
  */
 import { MAX_OPTIONAL_STEPS, MAX_SECOND_CALLS } from '../../coverage-limits.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import { sharedContents } from '../../domain/reachability.js';
+import { reachable, sharedContents } from '../../domain/reachability.js';
 import { isUninitialised, type Session } from '../../domain/sessions.js';
 import { Site } from '../../domain/sites.js';
 import { newMark, State, type Outcome } from '../../domain/state.js';
@@ -60,6 +60,24 @@ function isSharedHandleEnded({ phase, begin, handle, producer }: Session): boole
   return !begin && handle !== producer && handle.kind === 'term' && handle.op === 'resource';
 }
 
+const closedSessionOf = ({ sessions }: State): Session | undefined =>
+  sessions.find(({ phase, isClosed }) => phase === 'committed' && isClosed);
+
+/** Whether every call that commits also closes its producer, as in a `finally`. */
+function alwaysCloses(outcomes: readonly Outcome[]): boolean {
+  return outcomes.every(
+    ({ state }) =>
+      state.errors.length > 0 ||
+      state.sessions.every(({ phase, isClosed }) => phase !== 'committed' || isClosed),
+  );
+}
+
+/** Whether a path has closed its producer after a commit, and has left it where the next call finds it. */
+function keepsClosedProducer({ values }: Interpreter, state: State): boolean {
+  const closed = closedSessionOf(state);
+  return closed !== undefined && reachable(values, state, state.shared.keys(), 'data').has(closed.producer);
+}
+
 interface Start {
   readonly state: State;
   /** The errors that a next call is known to follow, and that can affect it. */
@@ -95,6 +113,7 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
   const mayReplace = outcomes.some(
     ({ state }) => state.marks & WROTE_FAILURE_STATE || state.errors.some(isReplaced),
   );
+  const isAlwaysClosed = alwaysCloses(outcomes);
   const starts = new Map<string, Start>();
   for (const { state, isThrow } of outcomes) {
     // `catch { await producer.close(); controller.abort(); }` has ended a loop. A call that never happens
@@ -120,7 +139,10 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
       (error) => certainErrors.includes(error) || hasWrittenState(error) || mayStayCached(error),
     );
     const hasEndedShared =
-      isCalledAgain && state.errors.length === 0 && state.sessions.some(isSharedHandleEnded);
+      isCalledAgain &&
+      state.errors.length === 0 &&
+      (state.sessions.some(isSharedHandleEnded) ||
+        (isAlwaysClosed && keepsClosedProducer(interpreter, state)));
     if (errors.length === 0 && !hasEndedShared) continue;
 
     const key = `${hasEndedShared} ${sharedKey(state)}`;

@@ -14,15 +14,16 @@ import { surfacedAtExit } from '../../checks/queries/exits.js';
 import { REWOUND } from '../../checks/offsets/rewinds.js';
 import { has, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import { libraryNameOf, type Value } from '../../domain/values.js';
+import type { Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
+import { isProcess } from '../../engine/errors/exit-code.js';
 import type { Exit } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { relationOf } from '../../kafka/errors/error-relations.js';
 
 /** Whether a value that is stored in an object makes the process fail: `process.exitCode = 1`. */
 export const setsExitCode = (target: Value, value: Value): boolean =>
-  /^process:?$/.test(libraryNameOf(target) ?? '') && !(value.kind === 'constant' && !value.value);
+  isProcess(target) && !(value.kind === 'constant' && !value.value);
 
 /** Whether an error has been surfaced by the time that its path begins another transaction. */
 export const isSurfacedAtBegin = (error: ErrorRecord): boolean =>

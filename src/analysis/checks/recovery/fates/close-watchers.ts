@@ -9,7 +9,15 @@ import { lazy } from '../../../../support/memoize.js';
 import type { ErrorOrigin } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import { fieldNameOf, Flag, hasFlag, constantTextOf, untyped, type Value } from '../../../domain/values.js';
+import {
+  fieldNameOf,
+  Flag,
+  hasFlag,
+  constantTextOf,
+  libraryNameOf,
+  untyped,
+  type Value,
+} from '../../../domain/values.js';
 import { isArgument } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter, Invocation } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/errors/reactions.js';
@@ -18,6 +26,7 @@ import { concernsOnlyConsumer } from '../../../engine/calls/polled-consumers.js'
 import { isRelevant } from '../../../engine/calls/relevant-calls.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';
+import { settlesMessage } from '../../../project/job-queues.js';
 import { useOfClientMember } from '../../queries/client-members.js';
 import { isExportedOrReturned } from '../../queries/exits.js';
 import { producerKeyOf } from '../../queries/report-sites.js';
@@ -45,7 +54,7 @@ export class CloseWatchers {
   /**
    * The calls and stores that cannot signal a failure: those that also run after a success, calls on a
    * parameter (`response.send()`), calls that compute an argument (`format` in `log(format(error))`), and
-   * calls that concern only a consumer (`consumer.seek(partition, offset)`).
+   * calls that concern only a consumer (`consumer.seek(partition, offset)`) or a message (`channel.nack()`).
    */
   readonly #nonSignals = new Set<Site>();
   /** A `lastCommit = Date.now()` after a commit, which shows a health check that the commits have stopped. */
@@ -82,6 +91,7 @@ export class CloseWatchers {
     calledUnknown: (callee, call) => {
       const { state, site, code } = call;
       if (code?.isOperand === true || isArgument(callee)) this.#nonSignals.add(site);
+      if (settlesMessage(libraryNameOf(callee) ?? '')) this.#nonSignals.add(site);
       if (state.errors.length > 0 && concernsOnlyConsumer(this.interpreter, callee, call)) {
         this.#nonSignals.add(site);
       }

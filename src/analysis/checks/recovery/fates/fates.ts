@@ -178,7 +178,7 @@ export class Fates {
       silenceReasonAt(this.#readiness.leftUnsetBy(origin), 'readiness-flag') ??
       this.#recoveryInProgress(origin) ??
       silenceReasonAt(isTaskError && recoveringTaskCallerIn(interpreter.project.linted)?.at, 'task-caller') ??
-      silenceReasonAt(isClosed && this.#watchers.listenerOf(producer), 'connection-listener')
+      (isClosed ? this.connectionListenerOf(producer) : undefined)
     );
   }
 
@@ -192,6 +192,16 @@ export class Fates {
       !has(error, Status.Replaced | Status.Reconnected) &&
       !this.#nextCallDoes('reconnects', error, origin)
     );
+  }
+
+  /** A listener that may replace a producer when it disconnects. */
+  connectionListenerOf(producer: Value): SilenceReason | undefined {
+    return silenceReasonAt(this.#watchers.listenerOf(producer), 'connection-listener');
+  }
+
+  /** Whether the running second call follows one in which nothing has failed. */
+  isAfterSuccess(): boolean {
+    return this.#uses.errorsOfFirstCall.length === 0;
   }
 
   /** The fate as far as one path shows it when it begins another transaction. */

@@ -8,6 +8,7 @@ import { has, Status, variantsOf, type ErrorRecord } from '../../../domain/error
 import { isUninitialised } from '../../../domain/sessions.js';
 import { isWithin } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
 import type { Exit } from '../../../engine/interpreter.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import { unknownLocalVariants } from '../../../kafka/errors/effects.js';
@@ -75,9 +76,9 @@ export function completesRecovery(event: OperationEvent, error: ErrorRecord): bo
 
 /**
  * Whether a path ends so that it needs no other producer. `await producer.disconnect(); throw error;` is a
- * way to stop a consumer or a job. In a route it stops nothing: the server answers, and keeps running.
+ * way to stop a consumer or a script. In a route or a job it stops nothing: the next one is run all the same.
  */
 export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
-  if (kind === 'throw') return entry.kind !== 'request' && !has(error, Status.Replaced);
+  if (kind === 'throw') return !behaviourOf(entry).ignoresThrow && !has(error, Status.Replaced);
   return kind !== 'return'; // the process exits, or a listener ends
 }

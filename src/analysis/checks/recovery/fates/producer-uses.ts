@@ -64,6 +64,10 @@ export class ProducerUses {
     this.#failureState = new FailureState(interpreter);
   }
 
+  get errorsOfFirstCall(): readonly ErrorRecord[] {
+    return this.#errorsOfFirstCall;
+  }
+
   /** Whether the running call follows a failed one. */
   get #isSecondCall(): boolean {
     return this.interpreter.previous !== undefined;
