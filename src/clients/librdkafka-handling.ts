@@ -22,9 +22,12 @@ const DEFAULTS: Readonly<Record<Request, ResponseAction>> = {
   initProducerId: 'retry',
 };
 
-/** Where it differs from the default. Same sources. */
+/**
+ * Where it differs from the default. Same sources. Every error with a protocol code has a row, so that an
+ * empty one says that the sources were read.
+ */
 // prettier-ignore
-const HANDLINGS: Partial<Record<RowId, Partial<Record<Request, ResponseAction>>>> = {
+export const HANDLINGS: Partial<Record<RowId, Partial<Record<Request, ResponseAction>>>> = {
   CorruptRecordException: { produce: 'retry' },
   NotEnoughReplicasAfterAppendException: { produce: 'retry' },
   NotEnoughReplicasException: { produce: 'retry' },
@@ -49,6 +52,44 @@ const HANDLINGS: Partial<Record<RowId, Partial<Record<Request, ResponseAction>>>
   OutOfOrderSequenceException: { produce: 'fatal' },
   DuplicateSequenceException: { produce: 'none' },
   InvalidTxnTimeoutException: { initProducerId: 'fatal' },
+  TransactionAbortableException: {},
+  FencedInstanceIdException: {},
+  UnknownMemberIdException: {},
+  IllegalGenerationException: {},
+  UnsupportedVersionException: {},
+  InvalidRecordException: {},
+  InvalidRequiredAcksException: {},
+  RecordBatchTooLargeException: {},
+  InvalidTopicException: {},
+  TopicAuthorizationException: {},
+  GroupAuthorizationException: {},
+  UnknownLeaderEpochException: {},
+  UnstableOffsetCommitException: {},
+  ThrottlingQuotaExceededException: {},
+  NetworkException: {},
+  FencedLeaderEpochException: {},
+  UnknownTopicIdException: {},
+  UnknownServerException: {},
+  RecordTooLargeException: {},
+  OffsetMetadataTooLarge: {},
+  InvalidGroupIdException: {},
+  RebalanceInProgressException: {},
+  InvalidCommitOffsetSizeException: {},
+  InvalidTimestampException: {},
+  InvalidRequestException: {},
+  PolicyViolationException: {},
+  TransactionCoordinatorFencedException: {},
+  SecurityDisabledException: {},
+  OperationNotAttemptedException: {},
+  UnknownProducerIdException: {},
+  GroupIdNotFoundException: {},
+  UnsupportedCompressionTypeException: {},
+  TransactionalIdNotFoundException: {},
+  FencedMemberEpochException: {},
+  StaleMemberEpochException: {},
+  UnsupportedSaslMechanismException: {},
+  IllegalSaslStateException: {},
+  SaslAuthenticationException: {},
 };
 
 /** What librdkafka does with a row in the response to a request. */

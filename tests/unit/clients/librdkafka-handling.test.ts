@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.js';
 import {
   handlingOf,
+  HANDLINGS,
   HEALED_BY_ABORT,
   type ResponseAction,
   type Request,
@@ -59,6 +60,12 @@ const REQUESTS: [Request, string, string, ResponseAction][] = [
 ];
 
 describe('what librdkafka does with an error', () => {
+  it('is listed for every protocol code', () => {
+    const unlisted = rows.filter(({ id, protocolCode }) => protocolCode !== null && !(id in HANDLINGS));
+
+    expect(unlisted.map(({ id }) => id)).toEqual([]);
+  });
+
   it.each(REQUESTS)('of %s is what its source says', (request, file, name, otherwise) => {
     const cases = casesOf(functionText(file, name));
     expect(cases.size).toBeGreaterThan(3);
