@@ -2,6 +2,7 @@
 import { sideTable } from '../../../support/side-table.js';
 import { Status } from '../../domain/errors.js';
 import { emptied, heapObject, withField, type HeapObject } from '../../domain/heap.js';
+import { hasCyclicChain, objectsInChainOf, prototypeChainOf } from '../../domain/prototypes.js';
 import { encloses, type Site } from '../../domain/sites.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
 import {
@@ -141,9 +142,9 @@ function loadFromTerm(
   return interpreter.isEager(field) ? interpreter.force(state, field) : field;
 }
 
-function declaredShape(state: State, object: HeapObject, name: string): ReturnType<LazyShape> {
-  for (let at: HeapObject | undefined = object; at; at = at.prototype && state.get(at.prototype)) {
-    const type = at.types?.get(name);
+function declaredShape(state: State, address: Value, name: string): ReturnType<LazyShape> {
+  for (const { types } of objectsInChainOf(state, address)) {
+    const type = types?.get(name);
     if (type) return type();
   }
   return undefined;
@@ -157,8 +158,7 @@ function withDeclaredClient(
   name: string,
   value: Value,
 ): Value {
-  const object = value.kind === 'term' ? state.get(address) : undefined;
-  const shape = object && declaredShape(state, object, name);
+  const shape = value.kind === 'term' ? declaredShape(state, address, name) : undefined;
   return shape?.is === 'client' ? interpreter.values.typed(value, shape) : value;
 }
 
@@ -171,12 +171,11 @@ function lookUp(
   address: Value,
   name: string,
 ): { value?: Value | undefined; unknownBase?: Term | undefined } {
-  for (let at: Value | undefined = address; at;) {
+  for (const at of prototypeChainOf(state, address)) {
     const object = state.get(at);
     if (!object && at !== address) return at.kind === 'term' ? { unknownBase: at } : {};
     const value = object?.fields.get(name);
     if (value) return { value };
-    at = object?.prototype;
   }
   return {};
 }
@@ -186,7 +185,7 @@ const enclosingAt = (depth: number, fn: IrFunction): IrFunction =>
 
 /** Finds the method of an object that contains a function. */
 function methodAround(state: State, address: Value, fn: IrFunction): Value | undefined {
-  for (let object = state.get(address); object; object = object.prototype && state.get(object.prototype)) {
+  for (const object of objectsInChainOf(state, address)) {
     for (const value of object.fields.values()) {
       const isMethod = value.kind === 'closure' && value.fn.kind !== 'constructor';
       if (isMethod && encloses(value.fn.at, fn.at)) return value;
@@ -292,7 +291,7 @@ function loadUnlisted(interpreter: Interpreter, state: State, field: Field, posi
   if (spread?.kind === 'term') {
     return loadFromTerm(interpreter, state, spread, interpreter.values.constant(name), position);
   }
-  if (!mayExist(interpreter, field)) return interpreter.values.undefined;
+  if (!mayExist(interpreter, field) && !hasCyclicChain(state, address)) return interpreter.values.undefined;
 
   const hasLibraryBase = libraryNameOf(unknownBase) !== undefined;
   return interpreter.values.field(address, name, {
@@ -435,7 +434,7 @@ function loadFromObject(
     value,
     unknownBase,
     isShared,
-    shape: declaredShape(state, object, name),
+    shape: declaredShape(state, address, name),
   };
   return loadField(interpreter, state, field, position);
 }

@@ -11,6 +11,7 @@
 import { heapObject, withOverrides, type HeapObject } from '../../domain/heap.js';
 import { isJoined } from '../../domain/join.js';
 import { structuralValueOf, isKeptInJoin, reachable } from '../../domain/reachability.js';
+import { prototypeChainOf } from '../../domain/prototypes.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
@@ -145,10 +146,8 @@ export function overridesBy(
   return overrides;
 }
 
-const isError = (state: State, { prototype }: HeapObject): boolean => {
-  const base = prototype && state.get(prototype);
-  return base ? isError(state, base) : libraryNameOf(prototype)?.endsWith('Error.prototype') === true;
-};
+const isError = (state: State, { prototype }: HeapObject): boolean =>
+  libraryNameOf(prototypeChainOf(state, prototype).at(-1))?.endsWith('Error.prototype') === true;
 
 /** Whether an object is made after a begin, and is returned or follows a send, commit or abort. */
 function isResultOfTransaction({ sessions, last }: State, site: Site, frame: Frame | undefined): boolean {

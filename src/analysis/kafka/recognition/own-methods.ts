@@ -2,6 +2,7 @@
 import { reachableFrom } from '../../../support/work-list.js';
 import { looksLikeLogging } from '../../name-guesses/logging.js';
 import { looksLikeRecovery } from '../../name-guesses/recovery.js';
+import { prototypeChainOf } from '../../domain/prototypes.js';
 import { encloses } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
@@ -16,11 +17,14 @@ interface Method {
 }
 
 export function methodOf(state: State, value: Value | undefined, name: string): Method | undefined {
-  if (value?.kind !== 'object') return undefined;
-  const object = state.get(value);
-  const member = object?.fields.get(name);
-  if (member) return member.kind === 'closure' ? { owner: value.site.at, fn: member.fn } : undefined;
-  return object?.types?.has(name) ? { owner: value.site.at } : methodOf(state, object?.prototype, name);
+  for (const address of prototypeChainOf(state, value)) {
+    if (address.kind !== 'object') break;
+    const object = state.get(address);
+    const member = object?.fields.get(name);
+    if (member) return member.kind === 'closure' ? { owner: address.site.at, fn: member.fn } : undefined;
+    if (object?.types?.has(name)) return { owner: address.site.at };
+  }
+  return undefined;
 }
 
 /** Whether a call is `helper()` or `this.helper()`. */
