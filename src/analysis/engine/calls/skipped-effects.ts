@@ -13,6 +13,7 @@ import {
   type HeapObject,
 } from '../../domain/heap.js';
 import { capturedCells, isKeptInJoin, reachable } from '../../domain/reachability.js';
+import { objectsInChainOf } from '../../domain/prototypes.js';
 import { encloses } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isCallable, type Closure, type Value } from '../../domain/values.js';
@@ -78,8 +79,8 @@ export function calleesOf(
   const setters = writesIn(interpreter, closure).fields.map(setterField);
   const found = [...captured, ...given];
   for (const owner of [...captured, ...given]) {
-    for (let at = state.get(owner); at; at = at.prototype && state.get(at.prototype)) {
-      for (const [name, value] of at.fields) {
+    for (const { fields } of objectsInChainOf(state, owner)) {
+      for (const [name, value] of fields) {
         if (closure.fn.names.has(name) || setters.includes(name)) found.push(value);
       }
     }

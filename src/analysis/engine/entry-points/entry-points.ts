@@ -7,6 +7,7 @@ import { MAX_ACTIVATIONS } from '../../coverage-limits.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { contentsOf } from '../../domain/heap.js';
 import { capturedCells, reachable } from '../../domain/reachability.js';
+import { objectsInChainOf } from '../../domain/prototypes.js';
 import { encloses, Site } from '../../domain/sites.js';
 import { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
@@ -296,7 +297,7 @@ export class EntryPoints {
       if (part.kind === 'promise') visit(part.value, undefined);
       // Each name is skipped after its first visit, so that an override hides the method of its base class.
       const skipped = new Set(['prototype', 'constructor']);
-      for (let object = state.get(part); object; object = object.prototype && state.get(object.prototype)) {
+      for (const object of objectsInChainOf(state, part)) {
         for (const item of object.items) visit(item, undefined);
         for (const [name, field] of object.fields) {
           if (!skipped.has(name)) visit(field, part);
@@ -314,8 +315,8 @@ export class EntryPoints {
   #overrideCalledBy(state: State, template: Value, receiver: Value | undefined): Pick<Entry, 'at'> {
     if (template.kind !== 'closure' || !this.#templates.has(template.fn)) return {};
     const overrides: IrFunction[] = [];
-    for (let at = receiver && state.get(receiver); at; at = at.prototype && state.get(at.prototype)) {
-      for (const [name, method] of at.fields) {
+    for (const { fields } of objectsInChainOf(state, receiver)) {
+      for (const [name, method] of fields) {
         const isOwn = method.kind === 'closure' && method.fn.at.file === this.module.file;
         if (isOwn && template.fn.names.has(name)) overrides.push(method.fn);
       }

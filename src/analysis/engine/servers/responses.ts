@@ -1,4 +1,5 @@
 /* The methods of a request's context or reply that raise an error instead of answering. */
+import { prototypeChainOf } from '../../domain/prototypes.js';
 import type { Site } from '../../domain/sites.js';
 import { throwing, type Outcome, type State } from '../../domain/state.js';
 import { fieldNameOf, libraryNameOf, type Term, type Value } from '../../domain/values.js';
@@ -11,8 +12,8 @@ import type { Invocation, Interpreter } from '../interpreter.js';
 /** Whether a value is an error, as opposed to a description of one such as `{ message: error.message }`. */
 export function isErrorObject(state: State, value: Value): boolean {
   if (value.kind === 'object') {
-    const prototype = state.get(value)?.prototype;
-    return prototype !== undefined && isErrorObject(state, prototype);
+    const base = prototypeChainOf(state, value).find(({ kind }) => kind !== 'object');
+    return base !== undefined && isErrorObject(state, base);
   }
   if (value.kind !== 'term') return false;
   if (value.op === 'error' || value.op === 'wrapped' || fieldNameOf(value) === 'cause') return true;

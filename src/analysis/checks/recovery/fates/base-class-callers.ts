@@ -7,8 +7,9 @@
  *   // relay.js
  *   export class Relay extends Worker { async tick() { await transact(record); } }
  */
-import { contentsOf, type HeapObject } from '../../../domain/heap.js';
+import { contentsOf } from '../../../domain/heap.js';
 import { capturedCells } from '../../../domain/reachability.js';
+import { objectsInChainOf } from '../../../domain/prototypes.js';
 import { State } from '../../../domain/state.js';
 import type { Value } from '../../../domain/values.js';
 import { functionsIn } from '../../../engine/calls/reached-code.js';
@@ -31,8 +32,7 @@ export function callerInBaseClass(interpreter: Interpreter, entry: Entry): IrFun
   if (kind !== 'exported' || callee.kind !== 'closure') return undefined;
 
   const state = new State(interpreter.shared);
-  const parentOf = (object: HeapObject | undefined): HeapObject | undefined =>
-    object?.prototype && state.get(interpreter.force(state, object.prototype));
+  const withImports = { get: (address: Value) => state.get(interpreter.force(state, address)) };
   const instance = receiver && state.get(receiver);
   // The arrow functions of a base class are fields of the instance. Those from another file count as such.
   const inheritedArrows = contentsOf(instance)
@@ -49,8 +49,8 @@ export function callerInBaseClass(interpreter: Interpreter, entry: Entry): IrFun
   const namesEntryPoint = (fn: IrFunction): boolean =>
     names.some((name) => name !== 'constructor' && fn.names.has(name));
 
-  // The parent of the instance is the prototype of its own class, so the base classes start one further up.
-  for (let base = parentOf(parentOf(instance)); base; base = parentOf(base)) {
+  // The instance's prototype is that of its own class, so the base classes start one further up.
+  for (const base of objectsInChainOf(withImports, instance?.prototype).slice(1)) {
     const methods = [...base.fields.values()].flatMap(functionsIn).concat(inheritedArrows);
     const caller = methods.find((fn) => isImportedOrNotExecuted(fn) && namesEntryPoint(fn));
     if (caller) return caller;
