@@ -29,8 +29,11 @@ const LISTS: ReadonlySet<string> = new Set([
 /** The generic types that have the shape of their argument, as `Readonly<Producer>` has. */
 const TRANSPARENT: ReadonlySet<string> = new Set(['Readonly', 'Required', 'Partial', 'NonNullable']);
 
-/** A longer name of a library's member is not extended by further members or calls. */
-const MAX_NAME_LENGTH = 80;
+/** A long name of a library's member keeps this many characters at each end: its package and its last calls. */
+const KEPT_LENGTH = 40;
+
+const shortened = (name: string): string =>
+  name.length > 2 * KEPT_LENGTH ? `${name.slice(0, KEPT_LENGTH)}…${name.slice(-KEPT_LENGTH)}` : name;
 
 const resolvedTypes = runState(() => new Map<TypeExpression, Shape | undefined>());
 
@@ -79,23 +82,18 @@ export function memberShape(
   }
 }
 
-/**
- * The name of a library's member. A package's default export has the package's own name, and long chains are
- * cut off.
- */
+/** The name of a library's member. A package's default export has the package's own name. */
 export function libraryMemberName(owner: string, name: string): string {
   // The name of a package itself ends in a colon, as in `pg:`.
   if (owner.endsWith(':')) return name === 'default' ? owner : owner + name;
   if (owner === 'globalThis' || owner === 'global') return name;
-  return owner.length > MAX_NAME_LENGTH ? owner : `${owner}.${name}`;
+  return shortened(`${owner}.${name}`);
 }
 
 /** The shape of what a function with that shape returns. */
 export function resultShape(interpreter: Interpreter, shape: Shape | undefined): Shape | undefined {
   if (shape?.is === 'function') return shape.returns();
-  if (shape?.is === 'library') {
-    return shape.name.length > MAX_NAME_LENGTH ? shape : { is: 'library', name: `${shape.name}()` };
-  }
+  if (shape?.is === 'library') return { is: 'library', name: shortened(`${shape.name}()`) };
   return shape?.is === 'member' ? interpreter.host.itemShape(shape) : undefined;
 }
 

@@ -135,7 +135,7 @@ export class Inference {
     if (fieldNameOf(value) === method) return value.args[0];
     if (value.op === 'await') return this.#ownerOf(this.interpreter.awaited.get(value), method);
     return ['call', 'typed', 'resolved'].includes(value.op)
-      ? this.#ownerOf(value.args[0], method)
+      ? this.#ownerOf(this.interpreter.values.firstArgumentOf(value), method)
       : undefined;
   }
 

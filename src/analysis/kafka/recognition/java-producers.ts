@@ -35,7 +35,10 @@ export const JAVA_PRODUCER = { is: 'client', client: 'kip-1050', type: 'producer
 /** The assumption about a call that creates a producer. */
 const FACTORY: Shape = { is: 'function', returns: () => JAVA_PRODUCER };
 
-/** Whether a call makes a new object. Any other, such as `getProducer(id)`, may return a shared one. */
+/**
+ * Whether a call seems to make a new object: it has `new`, a name such as `createProducer`, or settings with a
+ * transactional id, as in `connect({ transactionalId })`. `getProducer(name)` may return a shared one.
+ */
 const seemsToCreate = (callee: Term, call: Invocation): boolean =>
   call.isNew === true ||
   looksLikeFactory(fieldNameOf(callee) ?? call.code?.path.at(-1) ?? '') ||
@@ -123,7 +126,7 @@ export class JavaProducers {
     if (result.op === 'await') return this.#factoryOf(this.interpreter.awaited.get(result));
     if (result.op !== 'call' && result.op !== 'new') return undefined;
     // A result with an identity of its own is a term with a site, around the call itself.
-    return result.site ? this.#factoryOf(result.args[0]) : result.args[0];
+    return result.site ? this.#factoryOf(result.args[0]) : this.interpreter.values.firstArgumentOf(result);
   }
 
   /** The calls that have created these producers, if this run has not known that. */
