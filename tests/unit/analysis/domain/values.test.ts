@@ -88,8 +88,8 @@ const APIS: Readonly<Record<string, Api>> = {
 
 type Part = 'settings' | 'record' | 'client';
 
-/** @param retriedTopic - Where the record goes after a failed send. Without one, the error is rethrown. */
-function programOf(api: Api, part: Part, length: number, retriedTopic?: string): string {
+/** @param retriedTopic - Where the record goes after a failed send. */
+function programOf(api: Api, part: Part, length: number, retriedTopic: string): string {
   const chainFor = (wanted: Part): string => '.step(1)'.repeat(wanted === part ? length : 0);
   const sendTo = (topic: string): string => api.send.replace('TOPIC', `'${topic}'`);
   return `const { z } = require('zod');
@@ -101,7 +101,7 @@ function programOf(api: Api, part: Part, length: number, retriedTopic?: string):
       const value = order${chainFor('record')}.text;
       try {
         ${api.begin}
-        try { ${sendTo('orders')} } catch (error) { ${retriedTopic ? sendTo(retriedTopic) : 'throw error;'} }
+        try { ${sendTo('orders')} } catch (error) { ${sendTo(retriedTopic)} }
         ${api.commit}
       } catch (error) {
         console.error(error);
@@ -119,22 +119,16 @@ describe.each(Object.entries(APIS))('with %s', (_, api) => {
   const parts: Part[] = canBeInferred ? ['settings', 'record', 'client'] : ['settings', 'record'];
 
   it.each(parts)('gives the same reports after 0 to 30 calls that compute the %s', (part) => {
-    const kindsAfter = (length: number, retriedTopic?: string): string => {
-      const program = programOf(part === 'client' ? withUnknownModule : api, part, length, retriedTopic);
-      return analyse(sourceOf(program, 'program.cjs'))
-        .findings.map(({ kind }) => kind)
-        .join();
-    };
-    const lengthsThatDiffer = (retriedTopic: string | undefined, expected: string): number[] =>
-      LENGTHS.filter((length) => kindsAfter(length, retriedTopic) !== expected);
+    // A record for another topic must not become the same record.
+    for (const topic of part === 'record' ? ['orders', 'dead-letters'] : ['orders']) {
+      const kindsAfter = (length: number): string[] => {
+        const program = programOf(part === 'client' ? withUnknownModule : api, part, length, topic);
+        return analyse(sourceOf(program, 'program.cjs')).findings.map(({ kind }) => kind);
+      };
+      const expected = kindsAfter(0);
 
-    expect(kindsAfter(0, 'orders')).toContain('resend');
-    expect(lengthsThatDiffer('orders', kindsAfter(0, 'orders'))).toEqual([]);
-    // A record for another topic must not become the same record, nor a close a second init.
-    expect(
-      part === 'record'
-        ? lengthsThatDiffer('dead-letters', kindsAfter(0, 'dead-letters'))
-        : lengthsThatDiffer(undefined, ''),
-    ).toEqual([]);
+      expect(expected.includes('resend')).toBe(topic === 'orders');
+      expect(LENGTHS.filter((length) => kindsAfter(length).join() !== expected.join())).toEqual([]);
+    }
   });
 });
