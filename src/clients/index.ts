@@ -207,7 +207,7 @@ export function rowsSpelled(
 export function neverOccurs(client: ClientId, field: string, value: string | number | boolean): boolean {
   return !everyVariant(client).some(
     (variant) =>
-      variant.open?.includes(field) === true ||
+      (variant.open?.includes(field) === true && !Object.hasOwn(variant.layers[0].fields, field)) ||
       layersOf(variant).some(({ fields }) => fields[field] === value),
   );
 }
