@@ -3,6 +3,7 @@ import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/
 import { objectWith } from './argument-shapes.js';
 import { PLATFORMATIC_ERRORS } from './codes/platformatic.js';
 import {
+  ANY_ERROR,
   chainsOf,
   CONNECTION_CODES,
   TYPE_ERROR,
@@ -222,15 +223,22 @@ function arrivals(operation: Operation, row: RowId | 'unknown', original: Origin
  */
 const UNKNOWN_CODE: Original = alone(TYPE_ERROR);
 
+/** dist/clients/producer/producer.js: a send passes on the error of a serializer, which has any name or code. */
+const FAILED_SERIALIZER: ErrorVariant = {
+  row: 'local',
+  layers: [USER, ANY_ERROR],
+  open: [...OPEN_ALWAYS, 'name', 'code'],
+};
+
 /** State errors of the client itself: dist/clients/producer, dist/clients/base/base.js (kCheckNotClosed). */
 function localErrors(operation: Operation): readonly ErrorVariant[] {
   // Version 1 calls it retriable, and 2.15 does not.
   const closed = [true, false].map((canRetry) =>
     alone(genericError('NetworkError', { canRetry, closed: true })),
   );
-  return operation === 'create' || operation === 'close'
-    ? [variant('local', alone(USER))]
-    : [alone(USER), ...closed].map((error) => variant('local', error));
+  if (operation === 'create' || operation === 'close') return [variant('local', alone(USER))];
+  const errors = [alone(USER), ...closed].map((error) => variant('local', error));
+  return operation === 'send' ? [...errors, FAILED_SERIALIZER] : errors;
 }
 
 const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVariant[] => {

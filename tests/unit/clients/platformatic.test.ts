@@ -6,6 +6,7 @@ import { PLATFORMATIC_ERRORS } from '../../../src/clients/codes/platformatic.js'
 import { moduleShapeOf, neverOccurs, profileOf, typeOf } from '../../../src/clients/index.js';
 import { rowsRaisedBy, type Operation } from '../../../src/taxonomy/index.js';
 import { classesOf, innerOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.js';
+import { rulesIn } from '../../harness/lint.js';
 
 const profile = profileOf('platformatic');
 const exported: Readonly<Record<string, unknown>> = platformatic;
@@ -324,4 +325,26 @@ describe('a state error of the client', () => {
     const error = await rejectionOf(made.beginTransaction());
     expect(rowsOf(error, profile.variantsOf('begin', 'promise'))).toContain('local');
   });
+});
+
+it.each([
+  ["error.cause?.name === 'TypeError'", false],
+  ["error.cause?.name === 'ZodError'", false],
+  ["error.cause?.code === 'ERR_INVALID_ARG_TYPE'", false],
+  ["error.cause?.apiId === 'MESSAGE_TOO_LARGE'", true],
+])("knows that a send's error may have a serializer's error as its cause: %s", (test, isDead) => {
+  const rules = rulesIn(`import { Producer } from '@platformatic/kafka';
+    export async function publish(options, messages) {
+      const transaction = await new Producer(options).beginTransaction();
+      try {
+        await transaction.send({ messages });
+      } catch (error) {
+        await transaction.abort().catch(console.error);
+        if (${test}) return 'rejected';
+        throw error;
+      }
+      await transaction.commit();
+    }`);
+
+  expect(rules.includes('no-dead-error-check')).toBe(isDead);
 });
