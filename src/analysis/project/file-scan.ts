@@ -30,7 +30,11 @@ interface Scan extends ScannedImports {
   readonly exportedTypes: readonly string[];
   readonly derivedClasses: readonly DerivedClass[];
   readonly decorations: readonly string[];
+  /** It calls `exit()`, or declares a function such as `shutdown(): never`. */
+  readonly mayExit: boolean;
 }
+
+const EXIT = /\bexit\(|\)\s*(?::|=>)\s*(?:Promise<)?never\b/;
 
 function scanText(text: string, file: string): Scan {
   const isInstalled = installedPackageOf(file) !== undefined;
@@ -42,6 +46,7 @@ function scanText(text: string, file: string): Scan {
     exportedTypes: exportedTypesIn(code),
     derivedClasses: derivedClassesIn(code),
     decorations: decorationsIn(code),
+    mayExit: EXIT.test(code),
   };
 }
 

@@ -165,14 +165,15 @@ function typeFromFile(
   }
   if (first === undefined) return undefined;
 
-  // Unless the type is found among declarations, its file is read only for a client or a logger.
+  // Unless the type is found among declarations, its file is read only for a client, a logger, or an exit
+  // such as `this.lifecycle.shutdown(error)`.
+  const { project } = interpreter;
+  const isWorthReading = (): boolean =>
+    project.reachesClient(file, first) || looksLikeLoggerType(first) || project.mayExit(file, first);
   const found =
-    interpreter.project.findDeclaredType(file, first) ??
-    (interpreter.project.reachesClient(file, first) || looksLikeLoggerType(first)
-      ? interpreter.project.findExport(file, first)
-      : undefined);
+    project.findDeclaredType(file, first) ?? (isWorthReading() ? project.findExport(file, first) : undefined);
   const shape = exportedType(interpreter, found, others);
-  if (others.length > 0 || !interpreter.project.isInstalled(file)) {
+  if (others.length > 0 || !project.isInstalled(file)) {
     return shape;
   }
 
@@ -180,7 +181,7 @@ function typeFromFile(
   // have renamed or wrapped the class.
   const isClass = found
     ? shape?.is === 'instance' && isInstalledDeclaration(shape.file)
-    : interpreter.project.definesClass(file, first);
+    : project.definesClass(file, first);
   return isClass ? { is: 'instance', file: module.file, name: first, specifier } : shape;
 }
 
