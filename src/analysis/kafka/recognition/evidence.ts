@@ -1,6 +1,6 @@
 /* Decides from the calls on a value of unknown origin whether it is a Kafka producer or transaction. */
 import type { ClientId } from '../../../clients/index.js';
-import { BOUNDARIES, JAVA_METHODS } from '../../../clients/java-methods.js';
+import { BOUNDARIES, JAVA_INIT, JAVA_METHODS } from '../../../clients/java-methods.js';
 import { DATABASE_METHODS } from '../../name-guesses/kafka.js';
 import type { Invocation } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
@@ -50,6 +50,14 @@ export interface Usage {
   hasSend?: boolean;
   /** It gets a send with arguments that no client's transaction takes. */
   hasForeignSend?: boolean;
+  /** It gets a send that the Java client takes, which may have a callback after the record. */
+  hasJavaSend?: boolean;
+  /** Its begin takes settings and returns something, as in `const { id } = await rds.beginTransaction(arn)`. */
+  hasForeignBegin?: boolean;
+  /** It was made with a transactional id. */
+  hasId?: boolean;
+  /** It gets `initTransactions()`, and its name, that call's handler or a begin in its package suggests Kafka. */
+  initialisesLikeKafka?: boolean;
 }
 
 const countOf = ({ methods }: Usage, names: readonly string[]): number =>
@@ -57,11 +65,17 @@ const countOf = ({ methods }: Usage, names: readonly string[]): number =>
 
 /** Whether the calls on a receiver are those of a producer with methods such as `commitTransaction()`. */
 function isUsedAsProducer(usage: Usage): boolean {
-  if (countOf(usage, ONLY_KAFKA) > 0) return true;
-  if (usage.isOtherProduct) return false;
-
+  const { methods, hasId } = usage;
   const boundaryCount = countOf(usage, BOUNDARIES);
-  if (countOf(usage, ['send', 'produce']) > 0 && boundaryCount >= 2) return true;
+  if (countOf(usage, JAVA_METHODS.sendOffsets) > 0) return true;
+  // The store of a banking app has `initTransactions()` too, so that call alone is no evidence.
+  const supportsInit = boundaryCount > 0 || methods.has('produce') || hasId || usage.initialisesLikeKafka;
+  if (methods.has(JAVA_INIT) && supportsInit) return true;
+  if (usage.isOtherProduct || usage.hasForeignBegin) return false;
+
+  // STOMP's `send('/queue/a', body)` is no evidence. A wrapper with a transactional id may send in that way.
+  const sendsRecords = methods.has('send') && (usage.hasJavaSend || !usage.hasForeignSend || hasId);
+  if ((sendsRecords || methods.has('produce')) && boundaryCount >= 2) return true;
 
   // What is left is weaker evidence, which a method of databases outweighs.
   if (countOf(usage, ONLY_DATABASES) > 0) return false;

@@ -4,12 +4,20 @@
  * on the receivers of those calls.
  */
 import { profileOf, type ClientId } from '../../../clients/index.js';
-import { BOUNDARIES, isRenamedAbort, JAVA_METHODS } from '../../../clients/java-methods.js';
+import {
+  BOUNDARIES,
+  isRenamedAbort,
+  JAVA_BEGIN,
+  JAVA_INIT,
+  JAVA_METHODS,
+} from '../../../clients/java-methods.js';
 import {
   FIELDS_OF_OTHER_SENDS,
+  looksLikeCallback,
   looksLikeOtherProduct,
   looksLikeProducer,
 } from '../../name-guesses/clients.js';
+import { mentionsProducer } from '../../name-guesses/kafka.js';
 import { structuralValueOf } from '../../domain/reachability.js';
 import {
   fieldNameOf,
@@ -21,6 +29,7 @@ import {
   type Term,
   type Value,
 } from '../../domain/values.js';
+import { pathOfTerm } from '../../engine/calls/calls.js';
 import { functionsIn } from '../../engine/calls/reached-code.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import { awaitedShape, resultShape } from '../../engine/objects/shapes.js';
@@ -38,6 +47,7 @@ import {
   endsLikeKafka,
   endsLikeLibrdkafka,
   isNamedTransactional,
+  originWordsOf,
   receiverNamesOf,
 } from './receiver-names.js';
 import {
@@ -87,11 +97,15 @@ function declaresOffsets(interpreter: Interpreter, { shape }: Term): boolean {
 }
 
 /** Whether a client's `send` can take these arguments, unlike STOMP's `send('/queue/a', body)`. */
-const mayBeRecord = ({ state, args: [record, other] }: Invocation): boolean =>
+const mayBeRecord = ({ state, args: [record, other] }: Pick<Invocation, 'state' | 'args'>): boolean =>
   record !== undefined &&
   record.kind !== 'constant' &&
   other === undefined &&
   !FIELDS_OF_OTHER_SENDS.some((name) => state.get(record)?.fields.has(name));
+
+/** The arguments of a call, without a function or a value with a name such as `done`. */
+const withoutCallbacks = (args: readonly Value[]): Value[] =>
+  args.filter((arg) => !isCallable(arg) && !looksLikeCallback(pathOfTerm(arg).at(-1) ?? ''));
 
 export class Inference {
   readonly #usages = new Map<Value, Usage>();
@@ -175,6 +189,7 @@ export class Inference {
     this.#usages.set(receiver, usage);
     usage.methods.add(name);
     usage.calls.add(site.at);
+    usage.hasId ||= ID_KEYS.some((key) => hasFields(receiver, [key]));
     usage.isNamedProducer ||= looksLikeProducer(code?.path.at(-2) ?? '');
     this.#noteNames(name, receiver, usage, call);
     if ([...BOUNDARIES, 'send', 'produce'].includes(name)) this.#noteLibrdkafka(name, receiver, usage, call);
@@ -186,7 +201,9 @@ export class Inference {
       usage.hasKafkajsTransaction ||=
         declaresOffsets(this.interpreter, callee) && !this.#hasOtherOrigin(receiver);
     } else if (BOUNDARIES.includes(name)) {
-      this.#noteBoundary(usage, call);
+      this.#noteBoundary(name, usage, call);
+    } else if (name === JAVA_INIT) {
+      usage.initialisesLikeKafka ||= this.#initialisesLikeKafka(receiver, usage, call);
     } else if (name === 'abort') {
       this.#noteAbort(usage, call);
     } else {
@@ -195,13 +212,23 @@ export class Inference {
   }
 
   /** Notes how a method such as `commitTransaction` is called, which tells the clients apart. */
-  #noteBoundary(usage: Usage, call: Invocation): void {
+  #noteBoundary(name: string, usage: Usage, call: Invocation): void {
     const { args, code } = call;
+    const hasSettings = withoutCallbacks(args).some(({ kind }) => kind !== 'constant');
+    usage.hasForeignBegin ||= name === JAVA_BEGIN && hasSettings && code?.isDiscarded === false;
     usage.hasCallback ||= isCallable(args.at(-1));
     const namesJavaException = this.#namesException(call);
     const isSynchronous = args.length === 0 && code?.isDiscarded === true && !code.isAwaited;
     usage.isUsedAsInJava ||= namesJavaException || isSynchronous;
     usage.expectsKafkaError ||= namesJavaException || this.#handlesKafkaError(call, usage);
+  }
+
+  #initialisesLikeKafka(receiver: Term, usage: Usage, call: Invocation): boolean {
+    const written = writtenCallOf(this.interpreter, call);
+    if (!written || originWordsOf(written, receiver).some(mentionsProducer)) return true;
+    const { main, file } = written.module;
+    if (main.names.has(JAVA_BEGIN) || this.#handlesKafkaError(call, usage)) return true;
+    return this.interpreter.project.isMentionedNear(file, JAVA_BEGIN);
   }
 
   #noteAbort(usage: Usage, call: Invocation): void {
@@ -228,6 +255,9 @@ export class Inference {
     const [record] = call.args;
     if (!fields || !record) return;
     usage[mayBeRecord(call) ? 'hasSend' : 'hasForeignSend'] = true;
+    usage.hasJavaSend ||=
+      mayBeRecord({ ...call, args: withoutCallbacks(call.args) }) ||
+      call.state.get(record)?.fields.has('topic');
 
     // `(await producer.transaction()).send({ topic, messages })` shows that `producer` has kafkajs's API.
     const producer = this.#ownerOf(receiver, 'transaction');
@@ -262,8 +292,7 @@ export class Inference {
     if (name !== 'send' || usage.sendsLikeKafka || producer) return;
     // `new KafkaProducer({ 'transactional.id': id })` needs no other evidence.
     const isMadeAsInJava = receiver.op === 'new' && hasFields(receiver, [JAVA_ID_KEY]);
-    const hasId = ID_KEYS.some((key) => hasFields(receiver, [key]));
-    const seemsTransactional = (): boolean => hasId || isNamedTransactional(written, receiver);
+    const seemsTransactional = (): boolean => usage.hasId === true || isNamedTransactional(written, receiver);
     usage.sendsLikeKafka = isMadeAsInJava || (seemsTransactional() && handlesTimeoutException(written));
   }
 

@@ -28,7 +28,7 @@ export function receiverNamesOf({ fn, code }: WrittenCall): string[] {
 }
 
 /** The names of a receiver and of its type, and the modules that they come from. */
-const originWordsOf = (call: WrittenCall, receiver: Term): string[] => [
+export const originWordsOf = (call: WrittenCall, receiver: Term): string[] => [
   ...receiverNamesOf(call).flatMap((name) => [name, call.module.imports.get(name)?.specifier ?? '']),
   libraryNameOf(receiver) ?? '',
 ];

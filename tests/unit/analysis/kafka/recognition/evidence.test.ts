@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lint, messagesOf } from '../../../../harness/lint.js';
+import { TestProject } from '../../../../harness/linted-project.js';
 
 const RETRY = 'no-transactional-send-retry';
 const ABORT = 'no-abortable-handling-around-abort';
@@ -291,5 +292,72 @@ export async function finish(producer) {
 ${javaStyle('beginTransaction', 'client.send(record)').replace('(client, record) {', '(record) { const client = new Outbox();')}`;
 
     expect(reportsOn(code)).toEqual([]);
+  });
+});
+
+describe('a receiver with a begin, a send and a commit', () => {
+  const rulesWith = (begin: string, send: string, settings = '{}'): string[] =>
+    reportsOn(`import { Client } from 'acme';
+      const client = new Client(${settings});
+      export async function save(order, destination, done) {
+        ${begin};
+        try { await ${send}; } catch { await ${send}; }
+        await client.commitTransaction();
+      }`).map((report) => report.replace(/^\d+ /, ''));
+  const BEGIN = 'await client.beginTransaction()';
+
+  it.each([
+    ["STOMP's send", BEGIN, "client.send('/queue/a', order)"],
+    ['a send to a variable destination', BEGIN, 'client.send(destination, {}, order)'],
+    ['a frame with a destination', BEGIN, 'client.send({ destination, body: order })'],
+    [
+      "RDS Data's begin",
+      "const { id } = await client.beginTransaction({ resourceArn: 'a' })",
+      'client.send(order)',
+    ],
+    [
+      'a begin with unknown settings',
+      'const begun = await client.beginTransaction(destination)',
+      'client.send(order)',
+    ],
+  ])('is no producer with %s', (_, begin, send) => {
+    expect(rulesWith(begin, send)).toEqual([]);
+  });
+
+  it.each([
+    ['a record', BEGIN, 'client.send(order)'],
+    ["Java's callback", BEGIN, 'client.send(order, done)'],
+    ['options after a record', BEGIN, "client.send({ topic: 'orders', value: order }, { acks: -1 })"],
+    ['a timeout for the begin', 'await client.beginTransaction({ timeout: 5000 })', 'client.send(order)'],
+    ['an init', `await client.initTransactions(); ${BEGIN}`, "client.send('orders', order)"],
+  ])('is a producer with %s', (_, begin, send) => {
+    expect(rulesWith(begin, send)).toContain(RETRY);
+  });
+
+  it('is a producer with any send if it has a transactional id', () => {
+    expect(rulesWith(BEGIN, "client.send('orders', order)", "{ transactionalId: 'a' }")).toContain(RETRY);
+  });
+});
+
+describe('a receiver that gets only `initTransactions()`', () => {
+  const rulesWith = (name: string, settings: string, otherFile = ''): string[] =>
+    new TestProject({
+      'package.json': '{ "dependencies": { "pinia": "2" } }',
+      'other.js': otherFile,
+      'start.js': `import { open } from 'acme';
+        const ${name} = open(${settings});
+        export async function start() { try { await ${name}.initTransactions(); } catch (error) { console.error(error); } }`,
+    }).lint('start.js');
+
+  it('is no producer without another sign of Kafka', () => {
+    expect(rulesWith('store', '')).toEqual([]);
+  });
+
+  it.each([
+    ['its name', 'producer', '', ''],
+    ['a transactional id', 'client', "{ transactionalId: 'a' }", ''],
+    ['a begin in its package', 'client', '', 'export const begin = (client) => client.beginTransaction();'],
+  ])('is a producer because of %s', (_, name, settings, otherFile) => {
+    expect(rulesWith(name, settings, otherFile)).toEqual([SWALLOWED]);
   });
 });
