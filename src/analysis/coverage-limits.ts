@@ -35,9 +35,10 @@ export const MAX_SCANNED_BYTES = 20_000_000;
 export const MAX_LOADED_FILES = 500;
 
 /**
- * A package with more source files is not indexed, since that reads them all. Importers and implementations
- * are then not found, and a fix must assume that there are callers.
- * Notice: none.
+ * The most source files of a package that are indexed, since that reads them all. Its largest folders come
+ * last. Importers and implementations beyond the limit are not found, and a fix must assume that there are
+ * callers.
+ * Notice: one `step-limit` note for the package, if it has a transaction.
  */
 export const MAX_INDEXED_FILES = 10_000;
 

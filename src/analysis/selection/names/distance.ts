@@ -13,7 +13,7 @@ import {
 import type { IrModule } from '../../ir/instructions.js';
 import { instructionsOf } from '../../ir/uses.js';
 import { readSource } from '../../project/file-system.js';
-import { isInOversizedPackage } from '../../project/package-index.js';
+import { isLeftOutOfIndex } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
 import { importsClient, isBarrel } from '../../project/source-files.js';
 import { Access } from '../access.js';
@@ -36,7 +36,7 @@ const isMuchCode = oncePer(
 );
 
 export const isInLargePackage = (file: string, root: string): boolean =>
-  isInOversizedPackage(file, root) || isMuchCode(relatedFilesNear(file, root));
+  isLeftOutOfIndex(file, root) || isMuchCode(relatedFilesNear(file, root));
 
 /** Whether a file is in a large package, and imports no file with a transaction directly. */
 export const isDistantCaller = (file: string, root: string): boolean =>

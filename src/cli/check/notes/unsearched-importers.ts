@@ -1,6 +1,7 @@
-/* Tells where the search for injected publishers has reached its limit. */
+/* Tells where a search of a package's files has reached its limit. */
 import { dirname } from 'node:path';
-import { MAX_SEARCHED_FILES } from '../../../analysis/coverage-limits.js';
+import { MAX_INDEXED_FILES, MAX_SEARCHED_FILES } from '../../../analysis/coverage-limits.js';
+import { isIndexed } from '../../../analysis/project/package-index.js';
 import { packageFolderOf } from '../../../analysis/project/resolution/manifest.js';
 import { unsearchedImportersOf } from '../../../analysis/selection/injection/search-limit.js';
 import { appendTo } from '../../../support/multimap.js';
@@ -28,4 +29,16 @@ export function unsearchedImporterNotes(places: readonly RunFile[]): Note[] {
       };
     }),
   );
+}
+
+/** One note for each package with too many files to index, at one of its files that begin a transaction. */
+export function unindexedPackageNotes(transacting: readonly RunFile[]): Note[] {
+  const cut = transacting.filter(({ file, root }) => !isIndexed(file, root));
+  const byPackage = new Map(cut.map(({ name, file, root }) => [packageFolderOf(dirname(file), root), name]));
+  return [...byPackage.values()].map((name) => ({
+    kind: UNCHECKED,
+    file: name,
+    reason: 'step-limit',
+    message: `The search for importers and error handlers covers ${MAX_INDEXED_FILES.toLocaleString('en')} files of this package, and left out part of its largest folder. If that folder has no use for Kafka, give it a package.json of its own.`,
+  }));
 }

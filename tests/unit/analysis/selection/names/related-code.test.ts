@@ -63,13 +63,18 @@ describe.each([
   });
 });
 
-it.each([
-  ['too many files to index', copies(MAX_INDEXED_FILES, '')],
-  ['a few long callers', copies(6, `import './kafka.js'; ${'work(item);\n'.repeat(600)}`)],
-])('a package with %s is large', (_, files) => {
-  const project = new TestProject({ ...BUS, ...files });
+it('a package with a few long callers is large', () => {
+  const callers = copies(6, `import './kafka.js'; ${'work(item);\n'.repeat(600)}`);
+  const project = new TestProject({ ...BUS, ...callers });
 
   expect(isInLargePackage(project.path('bus.js'), project.root)).toBe(true);
+});
+
+it('a package with too many files to index is large for the files that are left out', () => {
+  const project = new TestProject({ ...BUS, ...copies(MAX_INDEXED_FILES, '') });
+
+  expect(isInLargePackage(project.path('kafka.js'), project.root)).toBe(true);
+  expect(isInLargePackage(project.path('bus.js'), project.root)).toBe(false);
 });
 
 describe('a method that is four files away in a very large package', () => {
