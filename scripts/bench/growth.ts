@@ -8,6 +8,7 @@ import { table } from '../table.js';
 
 const FACTOR = 10;
 const TIME_LIMIT_MS = 60_000;
+const PROJECT_TIME_LIMIT_MS = 240_000;
 
 const HEAD = `import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
@@ -158,25 +159,59 @@ function projectWithResends(count: number): string {
   return folder;
 }
 
+const router = (index: number): string => `import express from 'express';
+import { publish } from './publish.js';
+export default express.Router().post('/orders${index}', async (request, response) => {
+  try {
+    await publish(request.body);
+    response.sendStatus(201);
+  } catch (error) {
+    console.error(error);
+    response.sendStatus(500);
+  }
+});`;
+
+/** Writes a project in which one application mounts many routers. Each is analysed with that application. */
+function projectWithRouters(count: number): string {
+  const folder = mkdtempSync(join(tmpdir(), 'many-routers-'));
+  const mounts = repeat(
+    count,
+    (index) => `import r${index} from './router${index}.js';\napp.use(r${index});`,
+  );
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module", "dependencies": { "kafkajs": "2" } }');
+  writeFileSync(join(folder, 'publish.js'), HEAD + transaction('publish', send(0)));
+  writeFileSync(join(folder, 'app.js'), `import express from 'express';\nconst app = express();\n${mounts}`);
+  for (let index = 0; index < count; index++) writeFileSync(join(folder, `router${index}.js`), router(index));
+  return folder;
+}
+
 const growthColumns = (small: Usage, large: Usage): string[] =>
   (['time', 'memory'] as const).flatMap((key) => [
     `${small[key].toFixed(0)} / ${large[key].toFixed(0)}`,
     (large[key] / small[key]).toFixed(1),
   ]);
 
+const PROJECTS = [
+  { name: 'files with a resend, each beside 25 with routes', size: 2, write: projectWithResends },
+  { name: 'routers that call one publisher', size: 100, write: projectWithRouters },
+];
+
 /** The cost of a whole run of `check`. Sets the exit code if that does not finish. */
-function benchProject(rounds: number): string {
-  const counts = [2, 2 * FACTOR];
-  const jobs = counts.map((count) => ({ cwd: projectWithResends(count) }));
-  try {
-    const [small, large] = measure('check-process.js', jobs, rounds, TIME_LIMIT_MS);
-    if (!small || !large) process.exitCode = 1;
-    const title = `${counts.join(' / ')} files with a resend, each beside 25 with routes`;
-    const columns = small && large ? growthColumns(small, large) : [`over ${TIME_LIMIT_MS}`, '', '', ''];
-    return table(['Project', 'check, CPU ms', 'Ratio', 'Peak MiB', 'Ratio'], [[title, ...columns]]);
-  } finally {
-    for (const { cwd } of jobs) rmSync(cwd, { recursive: true });
-  }
+function benchProjects(rounds: number): string {
+  const rows = PROJECTS.map(({ name, size, write }) => {
+    const counts = [size, size * FACTOR];
+    const jobs = counts.map((count) => ({ cwd: write(count) }));
+    try {
+      const [small, large] = measure('check-process.js', jobs, rounds, PROJECT_TIME_LIMIT_MS);
+      if (!small || !large) process.exitCode = 1;
+      const columns =
+        small && large ? growthColumns(small, large) : [`over ${PROJECT_TIME_LIMIT_MS}`, '', '', ''];
+      return [`${counts.join(' / ')} ${name}`, ...columns];
+    } finally {
+      for (const { cwd } of jobs) rmSync(cwd, { recursive: true });
+    }
+  });
+  return table(['Project', 'check, CPU ms', 'Ratio', 'Peak MiB', 'Ratio'], rows);
 }
 
 /** Sets the exit code if a program's mistakes are not all reported, or its lint does not finish. */
@@ -203,5 +238,5 @@ export function benchGrowth(rounds: number) {
     ];
   });
   const programs = table(['Program', 'Rules, CPU ms', 'Ratio', 'Added peak MiB', 'Ratio', 'Findings'], rows);
-  return `${programs}\n\n${benchProject(rounds)}`;
+  return `${programs}\n\n${benchProjects(rounds)}`;
 }

@@ -31,7 +31,7 @@ its own. Without a part or --project, it runs the first four:
   startup     one file without Kafka
   no-kafka    a project without Kafka
   installed   projects with many installed packages, or with a large wrapper
-  growth      generated files and a project at ten times their size
+  growth      generated files and projects at ten times their size
   hook        check --dependents on one file, in three large public projects
   caller      an edit of a publisher's caller, in three large public projects
 

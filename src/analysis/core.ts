@@ -21,6 +21,7 @@ export {
 export { stepsOfSearches, wiringOf } from './results/runs/wiring-runs.js';
 export { explainSource } from './results/explain/explain.js';
 export { looksLikeOtherProduct } from './name-guesses/clients.js';
+export { summaryOf } from './results/notes/importers.js';
 export { keptProducersIn } from './results/notes/kept-producers.js';
 export { isOfOwnTransaction } from './results/notes/unchecked-causes.js';
 export { uncheckedTransactionsIn, untracedIn } from './results/notes/unchecked-transactions.js';

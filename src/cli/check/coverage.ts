@@ -18,7 +18,21 @@ function nameOf(client: ClientId, path: string): string {
   return isUnidentified(client) ? UNKNOWN_CLIENT_ID : clientNameIn(path, client);
 }
 
-export interface AnalysedFile extends Pick<Analysis, 'sources' | 'footprint'> {
+/** The call of an operation. It has no node, since that would keep its file's syntax tree in memory. */
+interface OperationPlace extends Pick<ErrorSource, 'client' | 'operation'> {
+  readonly range: readonly [number, number];
+  readonly line: number;
+}
+
+export const withoutNode = ({ client, operation, node }: ErrorSource): OperationPlace => ({
+  client,
+  operation,
+  range: node.range,
+  line: node.loc.start.line,
+});
+
+export interface AnalysedFile extends Pick<Analysis, 'footprint'> {
+  readonly sources: readonly OperationPlace[];
   readonly name: string;
   /** The real path. */
   readonly path: string;
@@ -36,13 +50,13 @@ interface Share {
 
 function sharesOf(file: AnalysedFile, unseenWorkLines: ReadonlySet<string>): Share[] {
   const { name, path, sources, footprint } = file;
-  const locationOf = ({ node: { range } }: ErrorSource): string =>
+  const locationOf = ({ range }: OperationPlace): string =>
     locationKey({ file: path, start: range[0], end: range[1] });
   return [...new Set(sources.map(({ client }) => nameOf(client, path)))].flatMap((client) => {
     const ofClient = sources.filter((source) => nameOf(source.client, path) === client);
     const starts = ofClient.filter(({ operation }) => operation === 'begin');
     const checkedStarts = new Set(
-      starts.filter(({ node }) => !unseenWorkLines.has(`${name}:${node.loc.start.line}`)).map(locationOf),
+      starts.filter(({ line }) => !unseenWorkLines.has(`${name}:${line}`)).map(locationOf),
     );
     const inside = ofClient.filter(({ operation }) => INSIDE_TRANSACTION.includes(operation)).map(locationOf);
     const isCovered = starts.length > 0 ? checkedStarts.size > 0 : inside.length > 0;

@@ -1,5 +1,5 @@
 import type { SearchedFile } from '../../analysis/results/notes/unfollowed-calls.js';
-import { parseSourceFile, type ParsedFile, type SourceFile } from '../source-file.js';
+import { parseSourceFile, type SourceFile } from '../source-file.js';
 
 /** A file as the analysis sees it. */
 export interface RunFile {
@@ -10,15 +10,13 @@ export interface RunFile {
   /** The root of its project. */
   readonly root: string;
   readonly source: SourceFile;
-  /** The file as it was analysed, if it was. */
-  readonly linted?: ParsedFile | undefined;
 }
 
-export const searchedFileOf = ({ source, linted, root }: RunFile): SearchedFile => ({
+export const searchedFileOf = ({ source, root }: RunFile): SearchedFile => ({
   text: source.text,
   root,
   parse() {
-    const parsed = linted ?? parseSourceFile(source);
+    const parsed = parseSourceFile(source);
     return 'failure' in parsed ? undefined : parsed.sourceCode;
   },
 });

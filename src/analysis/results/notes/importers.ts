@@ -11,6 +11,7 @@ import type { Analysis, Footprint } from '../../result.js';
 import type { SkipReason } from '../../selection/plan.js';
 import { isInProject, type AnalysisScope } from '../../selection/scope.js';
 import { savedFootprintOf } from '../runs/contracts.js';
+import { isSaved } from './saved-lines.js';
 
 /** A file of a lint, or of a run of `check`. */
 export interface ExaminedFile extends AnalysisScope {
@@ -26,8 +27,22 @@ export interface ExaminedFile extends AnalysisScope {
   readonly skipReasonOf: (file: string) => SkipReason | undefined;
 }
 
+/** What the notes on other files need of a file. An analysis takes megabytes, so `check` keeps only this. */
+export interface FileSummary extends Omit<ExaminedFile, 'source' | 'analysis'> {
+  /** Undefined if the file was not analysed. */
+  readonly footprint: Footprint | undefined;
+  /** Its text differs from the file on disk, as in an editor. */
+  readonly isEdited: boolean;
+}
+
+export const summaryOf = ({ source, analysis, ...file }: ExaminedFile): FileSummary => ({
+  ...file,
+  footprint: analysis?.footprint,
+  isEdited: source !== undefined && !isSaved(file.file, source),
+});
+
 /** The files that are linted together, by their real paths. In ESLint that is one file. */
-export type ExaminedFiles = ReadonlyMap<string, ExaminedFile>;
+export type ExaminedFiles = ReadonlyMap<string, FileSummary>;
 
 export interface Importers {
   /** The footprints of the importers that are not among the linted files. */
@@ -48,7 +63,7 @@ const NOT_APPLICATION_CODE: readonly (SkipReason | undefined)[] = [
 ];
 
 export const footprintsOf = (files: ExaminedFiles): Footprint[] =>
-  [...files.values()].flatMap(({ analysis }) => analysis?.footprint ?? []);
+  [...files.values()].flatMap(({ footprint }) => footprint ?? []);
 
 /**
  * Searches the nearest importers first. Those among `files` cost nothing, and count towards no limit.
@@ -56,7 +71,7 @@ export const footprintsOf = (files: ExaminedFiles): Footprint[] =>
  * An importer may only inject the file's class, as a NestJS module does. So if none reaches a transaction of
  * the file, the other files that they import are searched too.
  */
-export function nearestImportersOf(linted: ExaminedFile, files: ExaminedFiles): Importers {
+export function nearestImportersOf(linted: FileSummary, files: ExaminedFiles): Importers {
   const footprints: Footprint[] = [];
   const unlinted: Footprint[] = [];
   // With the setting `crossFile` off, no importer is seen.
@@ -84,13 +99,13 @@ export function nearestImportersOf(linted: ExaminedFile, files: ExaminedFiles): 
     const known = files.get(file);
     if (!known && ++visited > MAX_VISITED_IMPORTERS) return 'cut';
 
-    const reason = known?.analysis ? undefined : linted.skipReasonOf(file);
+    const reason = known?.footprint ? undefined : linted.skipReasonOf(file);
     // A file whose package lists no client is not linted, but it may still recover, so it is analysed here.
     const isSkipped = reason !== undefined && reason !== 'no-client-dependency';
     if (NOT_APPLICATION_CODE.includes(reason) || (isSkipped && !passesThroughSkipped)) return 'ignored';
 
     found.push(file);
-    if (isSkipped || known?.analysis) return 'found';
+    if (isSkipped || known?.footprint) return 'found';
     return analyse(file, reason !== undefined) ? 'found' : 'cut';
   }
 
@@ -113,7 +128,7 @@ export function nearestImportersOf(linted: ExaminedFile, files: ExaminedFiles): 
   }
 
   // If no importer reaches a transaction of the file, also search what the direct importers import.
-  const all = [...footprints, ...found.flatMap((file) => files.get(file)?.analysis?.footprint ?? [])];
+  const all = [...footprints, ...found.flatMap((file) => files.get(file)?.footprint ?? [])];
   const isReached = all.some(({ begins }) =>
     begins.some(({ calls }) => calls.some(({ at }) => at.file === linted.file)),
   );

@@ -15,8 +15,8 @@ import {
   type Importers,
   type ExaminedFile,
   type ExaminedFiles,
+  type FileSummary,
 } from './importers.js';
-import { isSaved } from './saved-lines.js';
 import {
   causeOfImport,
   isMissingImport,
@@ -46,7 +46,8 @@ export interface UncheckedTransactions {
   readonly lost: readonly Location[];
 }
 
-const projectRootFor = ({ root, file, cwd }: ExaminedFile): string => root ?? projectRootOf(file, cwd);
+const projectRootFor = ({ root, file, cwd }: ExaminedFile | FileSummary): string =>
+  root ?? projectRootOf(file, cwd);
 
 /** The calls of a file that look like a begin, but that its own analysis has not recognised. */
 export function untracedIn(linted: ExaminedFile): UncheckedTransaction[] {
@@ -65,7 +66,7 @@ export function untracedIn(linted: ExaminedFile): UncheckedTransaction[] {
 
 function causeOfEscape(
   { callee, specifier, wrapped, losesError }: Escape,
-  linted: ExaminedFile,
+  linted: FileSummary,
   commits: readonly FailureFate[],
 ): Cause {
   if (losesError) return UNKNOWN_CALLBACK;
@@ -177,7 +178,7 @@ export function uncheckedTransactionsIn(
     if (!linted) return { footprints: [], unlinted: [], exist: false, isComplete: false };
     const found = nearestImportersOf(linted, files);
     // The places that importers have reached in the saved file are not those of the edited one.
-    const isStale = found.footprints.length > 0 && linted.source && !isSaved(file, linted.source);
+    const isStale = found.footprints.length > 0 && linted.isEdited;
     return isStale ? { ...found, footprints: [], isComplete: false } : found;
   });
   const resultWith = (footprints: readonly Footprint[]): ReturnType<typeof unfollowedWork> => {

@@ -3,7 +3,7 @@ import type { FileLine } from '../../../analysis/explanation.js';
 import { analysisOf, concernOfUntraced, examinedFileOf } from '../../../analysis/index.js';
 import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
 import type { Begin, Footprint } from '../../../analysis/result.js';
-import type { ExaminedFile } from '../../../analysis/results/notes/importers.js';
+import { summaryOf, type FileSummary } from '../../../analysis/results/notes/importers.js';
 import {
   COMPONENT,
   isOfOwnTransaction,
@@ -38,7 +38,7 @@ import { notePlace, UNCHECKED, type Note } from '../result.js';
 import { unfollowedCalls } from '../../../analysis/results/notes/unfollowed-calls.js';
 import { unreadableWrapperNotes } from './unreadable-wrappers.js';
 import { unresolvedImportNotes } from './unresolved-imports.js';
-import { unsearchedImporterNotes } from './unsearched-importers.js';
+import { unindexedPackageNotes, unsearchedImporterNotes } from './unsearched-importers.js';
 
 /** Whether a file is the target, imports it, or is imported by it, as a base class is. */
 const isLinkedTo = ({ file, root }: RunFile, target: string): boolean =>
@@ -54,7 +54,7 @@ export class UncheckedNotes {
   readonly #importers: RunFile[] = [];
   /** Every file of the run, by its real path. */
   readonly #places = new Map<string, RunFile>();
-  readonly files = new Map<string, ExaminedFile>();
+  readonly files = new Map<string, FileSummary>();
   /**
    * The lines, as `name:line`, of the calls that lead to a transaction whose work the analysis did not see.
    * It is filled by {@link notes}.
@@ -66,7 +66,7 @@ export class UncheckedNotes {
     const { name, text, config } = source;
     const file = realPathOf(source.path);
     const root = projectRootOf(file, realPathOf(contextOf(source).cwd));
-    const place = { name, file, root, source, linted };
+    const place = { name, file, root, source };
     const { crossFile } = settingsOf(config.settings[SETTINGS_KEY]);
     const isKafkaProject = hasClientDependency(file, root);
     const analysis = linted && analysisOf(linted.sourceCode, linted.context);
@@ -78,7 +78,7 @@ export class UncheckedNotes {
       linted ?? (mayHaveUntracedBegin(text, isKafkaProject) ? parseSourceFile(source) : undefined);
     const sourceCode = parsed && 'sourceCode' in parsed ? parsed.sourceCode : undefined;
     const examined = { ...examinedFileOf(contextOf(source), sourceCode, analysis), name };
-    this.files.set(file, examined);
+    this.files.set(file, summaryOf(examined));
     this.#untraced.push(
       ...untracedIn(examined).map((begin) => (isComponent(name) ? { ...begin, cause: COMPONENT } : begin)),
     );
@@ -157,6 +157,9 @@ export class UncheckedNotes {
       notes.push(...this.#untracedCallNotes(begins, followed, hasNoNote));
     }
     notes.push(...this.#decorators, ...unsearchedImporterNotes(this.#importers));
+    // With the setting `crossFile` off, a file has no root, and its package is not searched.
+    const transacting = begins.map(({ entry }) => entry.file).filter((file) => this.files.get(file)?.root);
+    notes.push(...unindexedPackageNotes(transacting.flatMap((file) => this.#places.get(file) ?? [])));
     notes.push(...silentPackageNotes(this.#places, begins, followed, [...unreadable.values(), ...notes]));
 
     // Keep one note for each place. Step-limit notes can share a place and ask for different checks.
