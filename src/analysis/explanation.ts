@@ -72,9 +72,13 @@ export type ClientEvidence =
   | { readonly kind: 'setting'; readonly key: string }
   | { readonly kind: 'declared' | 'declared-or-setting' | 'inferred' | 'runner' };
 
+/** The checks that are off or check less, because the client was only inferred or no consumer was recognised. */
+export type LimitedChecks = Readonly<Record<'byClient' | 'byConsumer', readonly FindingKind[]>>;
+
 export interface ExplainedTransaction {
   readonly client: ClientId;
   readonly evidence: ClientEvidence;
+  readonly limited: LimitedChecks;
   /** Undefined for a transaction that an entry point receives. */
   readonly begin: FileLine | undefined;
   /** The begin, the call that leads to it, or else the first operation. */

@@ -1,5 +1,11 @@
 /* The text of `explain`. The lines contain users' text as it is; the command escapes them. */
-import type { ClientEvidence, DroppedFindings, Stop, StopSubject } from '../../analysis/explanation.js';
+import type {
+  ClientEvidence,
+  DroppedFindings,
+  LimitedChecks,
+  Stop,
+  StopSubject,
+} from '../../analysis/explanation.js';
 import { SKIP_REASONS } from '../../analysis/selection/plan.js';
 import { functionNameAt } from '../map/function-name.js';
 import type { MapReport } from '../map/handling-map.js';
@@ -40,7 +46,7 @@ function evidenceText(evidence: ClientEvidence, { lineTextOf }: ExplainedFile): 
     case 'declared-or-setting':
       return 'from a declared type or the `modules` setting';
     case 'inferred':
-      return 'inferred from the calls on a producer of unknown origin; checks that need the exact client are off';
+      return 'inferred from the calls on a producer of unknown origin';
   }
 }
 
@@ -72,6 +78,16 @@ const reportText = (
 ): string =>
   `${fullPlace(name, place)}  ${rule}${suppressed ? ' (suppressed by a comment)' : ''}: ${message} [${kind}]`;
 
+function limitedLines({ byClient, byConsumer }: LimitedChecks): string[] {
+  const groups = [
+    ['the client was only inferred', byClient],
+    ['no consumer was recognised', byConsumer],
+  ] as const;
+  return groups
+    .filter(([, kinds]) => kinds.length > 0)
+    .map(([cause, kinds]) => `${cause}: ${kinds.map((kind) => ruleOf(kind).name).join(', ')}`);
+}
+
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
 /** A heading and its distinct lines. Without lines, only the text `otherwise`, if there is one. */
@@ -80,10 +96,9 @@ function section(heading: string, lines: readonly string[], otherwise?: string):
   return otherwise ? [otherwise] : [];
 }
 
-function transactionLines(
-  { client, evidence, begin, node, reports, dropped, stops, entries }: ExplainedFile['transactions'][number],
-  file: ExplainedFile,
-): string[] {
+function transactionLines(transaction: ExplainedFile['transactions'][number], file: ExplainedFile): string[] {
+  const { client, evidence, begin, node, reports, dropped, stops, entries } = transaction;
+  const limited = limitedLines(transaction.limited);
   const place = `${file.name}:${node.loc.start.line}`;
   const within = functionNameAt(node);
   const begun = begin && file.lineTextOf(begin);
@@ -103,10 +118,11 @@ function transactionLines(
         'Not reported',
         dropped.map((findings) => droppedText(findings, file)),
       ),
+      ...section('Rules that are off, or check less', limited),
       ...section(
         'Not followed further',
         stops.map((stop) => stopText(stop, file)),
-        file.limits.length + file.prunedFunctions.length + dropped.length === 0
+        file.limits.length + file.prunedFunctions.length + dropped.length + limited.length === 0
           ? 'Nothing stopped the analysis.'
           : undefined,
       ),

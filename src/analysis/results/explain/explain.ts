@@ -25,6 +25,7 @@ import { locationKey } from '../line-key.js';
 import type { Analysis } from '../../result.js';
 import { runWithContracts } from '../runs/contracts.js';
 import type { Environment, Run } from '../runs/run-checks.js';
+import { limitedChecksOf } from './limited-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
 import { reportedFor } from '../map/transactions.js';
 
@@ -165,10 +166,13 @@ function transactionsOf(
     );
     const dropped = droppedAmong(silenced, calleeAt);
     const entrySites = new Set(group.map(({ site }) => entrySiteOf(site)));
+    const { client } = first.table;
+    const evidence = clientEvidenceOf(first, recording, run.assumptions, environment.settings);
     return [
       {
-        client: first.table.client,
-        evidence: clientEvidenceOf(first, recording, run.assumptions, environment.settings),
+        client,
+        evidence,
+        limited: limitedChecksOf(group, client, evidence, recording.hasConsumer),
         begin: first.begin && userSite(first.begin).at,
         node,
         calls,

@@ -14,9 +14,11 @@ import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { rowsIn } from '../../domain/variants.js';
+import { consumerPolledBy } from '../../engine/calls/polled-consumers.js';
 import type { EntryKind } from '../../engine/entry-points/entry-kinds.js';
 import { errorsIn } from '../../engine/errors/error-flow.js';
 import type { Exit } from '../../engine/interpreter.js';
+import { isRedelivering } from '../../kafka/consumers/consumers.js';
 import { lastingVariants } from '../../kafka/errors/effects.js';
 import type { Observer } from '../../kafka/events.js';
 import { isPeriodicSend } from '../../kafka/records/periodic-sends.js';
@@ -47,6 +49,8 @@ export interface Recording {
   readonly creations: Map<Value, Site>;
   /** The calls of unknown code, with the names that spell each callee. */
   readonly unknownCalls: Map<Site, readonly string[]>;
+  /** A consumer was created or polled, or has called a handler with an operation. */
+  hasConsumer: boolean;
 }
 
 export const newRecording = (): Recording => ({
@@ -55,12 +59,11 @@ export const newRecording = (): Recording => ({
   entries: new Map(),
   creations: new Map(),
   unknownCalls: new Map(),
+  hasConsumer: false,
 });
 
-export function recordStops(
-  { interpreter, fates }: CheckContext,
-  { stops, operations, creations, unknownCalls, entries }: Recording,
-): Observer {
+export function recordStops({ interpreter, fates }: CheckContext, recording: Recording): Observer {
+  const { stops, operations, creations, unknownCalls, entries } = recording;
   /** The origins of the errors that a path has not thrown on. Their reactions are known only at the end. */
   const dropped = new Set<ErrorOrigin>();
   const endings: { readonly origins: readonly ErrorOrigin[]; readonly ending: () => Ending }[] = [];
@@ -133,7 +136,10 @@ export function recordStops(
   return {
     ...tests,
     created: ({ created, site }) => creations.set(created, site),
-    calledUnknown(callee, { state, site, code }, isWrapper) {
+    createdConsumer: () => (recording.hasConsumer = true),
+    calledUnknown(callee, call, isWrapper) {
+      const { state, site, code } = call;
+      recording.hasConsumer ||= consumerPolledBy(callee, call) !== undefined;
       unknownCalls.set(site, code?.path ?? []);
       if (isWrapper) {
         for (const session of state.sessions.filter(isActive)) {
@@ -163,6 +169,7 @@ export function recordStops(
     operation(event) {
       const { call, site, state } = event;
       if (interpreter.entry) entries.set(entrySiteOf(site), interpreter.entry.kind);
+      recording.hasConsumer ||= isRedelivering(interpreter.entry);
       operations.set(`${site.id} ${call.begin?.id ?? ''}`, call);
 
       for (const error of state.errors) {

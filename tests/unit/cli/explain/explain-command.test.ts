@@ -107,6 +107,67 @@ describe('the client', () => {
   });
 });
 
+describe('rules that are off', () => {
+  const exiting = (start: string, body: string): string => `${start}
+export async function publish(record, offsets) {
+  try { ${body} } catch { process.exit(1); }
+}`;
+  const java = (offsets: string): string =>
+    exiting(
+      "import { producer, consumer } from 'acme';",
+      `await producer.beginTransaction(); await producer.send(record); ${offsets} await producer.commitTransaction();`,
+    );
+  const rulesAfter = (cause: string, out: string): string[] | undefined =>
+    new RegExp(`${cause}: (.*)`).exec(out)?.[1]?.split(', ');
+
+  it("are named for the Java client's API", async () => {
+    const { out } = await explained(java(''));
+    const rules = rulesAfter('the client was only inferred', out);
+
+    expect(out).toContain('  Rules that are off, or check less:\n');
+    expect(rules).toEqual(expect.arrayContaining(['no-dead-error-check', 'valid-transaction-call']));
+    expect(rules).not.toContain('no-concurrent-transactions');
+    expect(out).not.toMatch(/Nothing stopped|no consumer/);
+  });
+
+  it("are named for a producer that only has kafkajs's methods", async () => {
+    const body = 'const tx = await producer.transaction(); await tx.send(record); await tx.commit();';
+    const { out } = await explained(exiting("import { producer } from 'acme';", body));
+
+    expect(rulesAfter('the client was only inferred', out)).toEqual([
+      'no-operation-outside-transaction',
+      'no-dead-error-check',
+      'valid-transaction-call',
+      'valid-transactional-producer',
+      'no-concurrent-transactions',
+      'no-parallel-sends',
+      'valid-operation-order',
+      'no-consumer-auto-commit',
+    ]);
+    expect(out).not.toContain('Nothing stopped');
+  });
+
+  it.each([
+    ['', ['no-consumer-auto-commit', 'require-rewind-after-abort', 'require-matching-offsets']],
+    ["new Kafka({ brokers: ['b'] }).consumer({ groupId: 'g' });", undefined],
+  ])('are named if offsets are sent and no consumer is recognised: %s', async (consumer, expected) => {
+    const start = `import { Kafka } from 'kafkajs'; ${PRODUCER} ${consumer}`;
+    const body = 'const tx = await producer.transaction(); await tx.sendOffsets(offsets); await tx.commit();';
+    const { out } = await explained(exiting(start, body));
+
+    expect(rulesAfter('no consumer was recognised', out)).toEqual(expected);
+    expect(out.includes('Nothing stopped')).toBe(expected === undefined);
+  });
+
+  it('do not include those for the consumer if one is polled', async () => {
+    const { out } = await explained(
+      java('await producer.sendOffsetsToTransaction(await consumer.poll(100));'),
+    );
+
+    expect(out).not.toContain('no consumer');
+  });
+});
+
 describe('reports', () => {
   it('are listed, and set the exit code', async () => {
     const { code, out } = await explained(SWALLOWING);
