@@ -312,7 +312,7 @@ describe('a receiver with a begin, a send and a commit', () => {
     ['a frame with a destination', BEGIN, 'client.send({ destination, body: order })'],
     [
       "RDS Data's begin",
-      "const { id } = await client.beginTransaction({ resourceArn: 'a' })",
+      "const begun = await client.beginTransaction({ resourceArn: 'a' })",
       'client.send(order)',
     ],
     [
