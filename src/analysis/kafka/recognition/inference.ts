@@ -257,7 +257,7 @@ export class Inference {
     usage[mayBeRecord(call) ? 'hasSend' : 'hasForeignSend'] = true;
     usage.hasJavaSend ||=
       mayBeRecord({ ...call, args: withoutCallbacks(call.args) }) ||
-      call.state.get(record)?.fields.has('topic');
+      call.state.get(record)?.fields.has('topic') === true;
 
     // `(await producer.transaction()).send({ topic, messages })` shows that `producer` has kafkajs's API.
     const producer = this.#ownerOf(receiver, 'transaction');

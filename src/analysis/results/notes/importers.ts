@@ -27,8 +27,10 @@ export interface ExaminedFile extends AnalysisScope {
   readonly skipReasonOf: (file: string) => SkipReason | undefined;
 }
 
+type UnparsedFile = Omit<ExaminedFile, 'source' | 'analysis'>;
+
 /** What the notes on other files need of a file. An analysis takes megabytes, so `check` keeps only this. */
-export interface FileSummary extends Omit<ExaminedFile, 'source' | 'analysis'> {
+export interface FileSummary extends UnparsedFile {
   /** Undefined if the file was not analysed. */
   readonly footprint: Footprint | undefined;
   /** Its text differs from the file on disk, as in an editor. */
@@ -71,7 +73,7 @@ export const footprintsOf = (files: ExaminedFiles): Footprint[] =>
  * An importer may only inject the file's class, as a NestJS module does. So if none reaches a transaction of
  * the file, the other files that they import are searched too.
  */
-export function nearestImportersOf(linted: FileSummary, files: ExaminedFiles): Importers {
+export function nearestImportersOf(linted: UnparsedFile, files: ExaminedFiles): Importers {
   const footprints: Footprint[] = [];
   const unlinted: Footprint[] = [];
   // With the setting `crossFile` off, no importer is seen.
