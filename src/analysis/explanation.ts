@@ -72,7 +72,7 @@ export type ClientEvidence =
   | { readonly kind: 'setting'; readonly key: string }
   | { readonly kind: 'declared' | 'declared-or-setting' | 'inferred' | 'runner' };
 
-/** The checks that are off or check less, because the client was only inferred or no consumer was recognised. */
+/** The checks that are off or check less, because the client was inferred or no consumer was recognised. */
 export type LimitedChecks = Readonly<Record<'byClient' | 'byConsumer', readonly FindingKind[]>>;
 
 export interface ExplainedTransaction {

@@ -223,7 +223,7 @@ function arrivals(operation: Operation, row: RowId | 'unknown', original: Origin
  */
 const UNKNOWN_CODE: Original = alone(TYPE_ERROR);
 
-/** dist/clients/producer/producer.js: a send passes on the error of a serializer, which has any name or code. */
+/** dist/clients/producer/producer.js: a send wraps the error of a serializer, with any name or code. */
 const FAILED_SERIALIZER: ErrorVariant = {
   row: 'local',
   layers: [USER, ANY_ERROR],

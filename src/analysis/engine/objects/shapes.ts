@@ -29,7 +29,7 @@ const LISTS: ReadonlySet<string> = new Set([
 /** The generic types that have the shape of their argument, as `Readonly<Producer>` has. */
 const TRANSPARENT: ReadonlySet<string> = new Set(['Readonly', 'Required', 'Partial', 'NonNullable']);
 
-/** A long name of a library's member keeps this many characters at each end: its package and its last calls. */
+/** A library member's long name keeps this many characters at each end: its package and its last calls. */
 const KEPT_LENGTH = 40;
 
 const shortened = (name: string): string =>

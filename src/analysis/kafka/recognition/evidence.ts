@@ -52,11 +52,11 @@ export interface Usage {
   hasForeignSend?: boolean;
   /** It gets a send that the Java client takes, which may have a callback after the record. */
   hasJavaSend?: boolean;
-  /** Its begin takes settings and returns something, as in `const { id } = await rds.beginTransaction(arn)`. */
+  /** Its begin takes settings and has a result: `const begun = await rds.beginTransaction({ arn })`. */
   hasForeignBegin?: boolean;
   /** It was made with a transactional id. */
   hasId?: boolean;
-  /** It gets `initTransactions()`, and its name, that call's handler or a begin in its package suggests Kafka. */
+  /** It gets `initTransactions()`, and its name, the handler or a begin in its package suggests Kafka. */
   initialisesLikeKafka?: boolean;
 }
 

@@ -36,8 +36,8 @@ export const JAVA_PRODUCER = { is: 'client', client: 'kip-1050', type: 'producer
 const FACTORY: Shape = { is: 'function', returns: () => JAVA_PRODUCER };
 
 /**
- * Whether a call seems to make a new object: it has `new`, a name such as `createProducer`, or settings with a
- * transactional id, as in `connect({ transactionalId })`. `getProducer(name)` may return a shared one.
+ * Whether a call seems to make a new object: it has `new`, a name such as `createProducer`, or settings with
+ * a transactional id, as in `connect({ transactionalId })`. `getProducer(name)` may return a shared one.
  */
 const seemsToCreate = (callee: Term, call: Invocation): boolean =>
   call.isNew === true ||
