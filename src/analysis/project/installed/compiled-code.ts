@@ -3,27 +3,12 @@
  * in the next build.
  */
 import { dirname, resolve } from 'node:path';
+import { COMPILER_MARKS, MAP_COMMENT, MODULE_COMMENT } from '../compiler-marks.js';
 import { fieldsOf, stringsOf, type Fields } from '../resolution/config-file.js';
 import { isFile, readSource, realPathOf } from '../file-system.js';
 import { packageFolderOf } from '../resolution/manifest.js';
 import { projectRootOf } from '../resolution/project-root.js';
 import { findByPath, findUnbuilt, isDeclaration } from '../resolution/source-paths.js';
-
-const MAP_COMMENT = /^\/\/[#@] sourceMappingURL=(\S+)\s*$/m;
-
-/**
- * What `tsc` writes and people do not: the comment, its helpers for modules and `async`, and `catch` on a
- * line of its own.
- */
-const COMPILER_MARKS = [
-  MAP_COMMENT,
-  /^Object\.defineProperty\(exports, "__esModule"/m,
-  /^var __(?:awaiter|decorate|importDefault|importStar) = \(this && /m,
-  /^(?: {4})+\}\r?\n(?: {4})+catch [({]/m,
-];
-
-/** The comment with which esbuild and Bun start each module of a bundle. */
-const MODULE_COMMENT = /^\/\/ (\S+\.[cm]?tsx?)\r?\nvar /m;
 
 function hasBundledSource(text: string, file: string, cwd: string): boolean {
   const source = MODULE_COMMENT.exec(text)?.[1];
