@@ -65,7 +65,7 @@ const countOf = ({ methods }: Usage, names: readonly string[]): number =>
 
 /** Whether the calls on a receiver are those of a producer with methods such as `commitTransaction()`. */
 function isUsedAsProducer(usage: Usage): boolean {
-  const { methods, hasId } = usage;
+  const { methods, hasId = false, hasJavaSend = false } = usage;
   const boundaryCount = countOf(usage, BOUNDARIES);
   if (countOf(usage, JAVA_METHODS.sendOffsets) > 0) return true;
   // The store of a banking app has `initTransactions()` too, so that call alone is no evidence.
@@ -74,7 +74,7 @@ function isUsedAsProducer(usage: Usage): boolean {
   if (usage.isOtherProduct || usage.hasForeignBegin) return false;
 
   // STOMP's `send('/queue/a', body)` is no evidence. A wrapper with a transactional id may send in that way.
-  const sendsRecords = methods.has('send') && (usage.hasJavaSend || !usage.hasForeignSend || hasId);
+  const sendsRecords = methods.has('send') && (hasJavaSend || !usage.hasForeignSend || hasId);
   if ((sendsRecords || methods.has('produce')) && boundaryCount >= 2) return true;
 
   // What is left is weaker evidence, which a method of databases outweighs.
