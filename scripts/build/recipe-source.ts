@@ -47,10 +47,15 @@ function withRetry(publisher: string, retry: string): string {
   return replaced(replaced(publisher, IMPORTS, imports), /^async function transact\([^]*?^\}\n/m, transact);
 }
 
+/** Producers with one id fence each other, and a service may have several of the recipes. */
+const withOwnId = (code: string, id: string): string => replaced(code, /'orders-0'/, `'${id}'`);
+
 function packageRecipe(page: string, name: RecipeName): string {
   const publisher = blockUnder(page, RECIPE_HEADINGS.publisher);
-  if (name === 'outbox') return relayWith(publisher);
-  if (name === 'retry') return withRetry(publisher, blockUnder(page, RECIPE_HEADINGS.retry));
+  if (name === 'outbox') return relayWith(withOwnId(publisher, 'orders-outbox'));
+  if (name === 'retry') {
+    return withRetry(withOwnId(publisher, 'orders-retry-0'), blockUnder(page, RECIPE_HEADINGS.retry));
+  }
   return blockUnder(page, RECIPE_HEADINGS[name]);
 }
 

@@ -134,6 +134,17 @@ it('says so if setAside() leaves a row with malformed headers pending', async ()
   expect(String(log.mock.lastCall)).toContain('Row 0 is still pending');
 });
 
+it.each([
+  ['value', () => ({ value: Buffer.allocUnsafe(100 * 2 ** 20) })],
+  ['headers', () => ({ headers: { trace: Buffer.allocUnsafe(100 * 2 ** 20) } })],
+])('sets aside, without a send, a row whose %s would not fit a request', async (_, fields) => {
+  const { table, published } = start(['a', 'b', 'c']);
+  Object.assign(table.rows[1] ?? {}, fields());
+  await vi.advanceTimersByTimeAsync(1000);
+
+  expect([table.idsSetAside, published.length, table.rows.length]).toEqual([[1], 2, 0]);
+});
+
 class InvalidRecordException extends Error {}
 
 it.each([

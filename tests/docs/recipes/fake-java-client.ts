@@ -107,6 +107,8 @@ class FakeProducer {
   state: State = 'new';
   private written: string[] = [];
   private offsets: Position[] = [];
+  /** Before 4.4, Apache's client keeps the offsets of a failed call, and sends them with the next one's. */
+  private pendingOffsets: Position[] = [];
   private hiddenFault: Fault | undefined;
 
   constructor(private readonly client: FakeJavaClient) {}
@@ -126,9 +128,11 @@ class FakeProducer {
     return this.execute('send', 'open', () => this.written.push(value));
   }
 
-  sendOffsetsToTransaction(offsets: Position[], group: unknown): Promise<void> {
+  async sendOffsetsToTransaction(offsets: Position[], group: unknown): Promise<void> {
     if (group !== GROUP) this.client.forbiddenCalls.push("sendOffsets without the consumer's group");
-    return this.execute('sendOffsets', 'open', () => (this.offsets = offsets));
+    this.pendingOffsets.push(...offsets);
+    await this.execute('sendOffsets', 'open', () => (this.offsets = [...this.pendingOffsets]));
+    this.pendingOffsets = [];
   }
 
   commitTransaction(): Promise<void> {

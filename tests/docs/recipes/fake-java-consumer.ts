@@ -7,6 +7,9 @@ const MAX_POLL_RECORDS = 3;
 
 export class FakeJavaConsumer {
   isClosed = false;
+  /** Selects the inputs of the polls after the first, which may come from fewer partitions. */
+  laterInputs = (inputs: readonly Input[]): readonly Input[] => inputs;
+  private hasPolled = false;
   private readonly positions: Map<number, bigint>;
 
   /**
@@ -26,7 +29,9 @@ export class FakeJavaConsumer {
     if (this.client.producers.at(-1)?.state !== 'ready') {
       this.client.forbiddenCalls.push('poll while a transaction may be open');
     }
-    const batch = this.inputs
+    const available = this.hasPolled ? this.laterInputs(this.inputs) : this.inputs;
+    this.hasPolled = true;
+    const batch = available
       .filter(({ partition, offset }) => offset >= (this.positions.get(partition) ?? 0n))
       .slice(0, MAX_POLL_RECORDS);
     // A poll that fails loses its records.

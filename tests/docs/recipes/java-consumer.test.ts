@@ -118,6 +118,22 @@ it('fails these tests without its rewind', async () => {
   await expect(expectEachOutputOnce([FAILED_SEND], broken)).rejects.toThrow('committed outputs');
 });
 
+it.each([ABORTABLE, WRAPPED_ABORTABLE, TIMEOUT])(
+  'commits no offset of a batch whose offsets have failed with %s',
+  async (error) => {
+    const client = new FakeJavaClient([{ call: 'sendOffsets', error }]);
+    const stop = new AbortController();
+    const consumer = new FakeJavaConsumer(client, INPUTS, stop.abort.bind(stop));
+    consumer.laterInputs = (inputs) => inputs.filter(({ partition }) => partition === 0);
+    const recipe = loadJavaRecipe(CODE, { console: { error: vi.fn() } });
+    await Promise.allSettled([recipe.run(await client.createProducer(), consumer, copy, stop.signal)]);
+
+    expect(client.offsets.get(1), 'the offset after the aborted record').toBeUndefined();
+    await runOnce(client);
+    expect([client.committed, client.forbiddenCalls]).toEqual([OUTPUTS, []]);
+  },
+);
+
 it('keeps both clients through aborts that are not three in a row', async () => {
   const twice = [FAILED_SEND, FAILED_SEND];
   const client = await expectEachOutputOnce([...twice, { ...FAILED_SEND, skip: 3 }, FAILED_SEND]);

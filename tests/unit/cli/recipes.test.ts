@@ -82,6 +82,13 @@ it.each(RUNNER_CLIENTS)(
   },
 );
 
+it.each(RUNNER_CLIENTS)('the recipes for %s have different transactional ids', (client) => {
+  const idOf = (code: string): string | undefined => /['`]((?:orders|payments)-.*?)['`]/.exec(code)?.[1];
+  const ids = RECIPE_NAMES.flatMap((name) => idOf(recipeSource(client, name)) ?? []);
+
+  expect(new Set(ids).size).toBe(RECIPE_NAMES.length);
+});
+
 describe('recipe', () => {
   it('takes the client from package.json, and says which flag suits a project without TypeScript', async () => {
     expect(
