@@ -1,4 +1,5 @@
 /* Builds the `.catch(…)` that keeps a failed abort from replacing the error that its handler has caught. */
+import { profileOf } from '../../clients/index.js';
 import { enclosingCatch } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.js';
@@ -16,8 +17,45 @@ function freeNameAt(source: Source, place: TSESTree.Node): string | undefined {
   return ['abortError', 'abortFailure'].find((name) => !taken.has(name));
 }
 
-/** The `.catch(...)` that logs an abort's error at a place. Undefined if a name that it needs is taken. */
-export function abortGuardAt(context: FixContext, place: TSESTree.Node): string | undefined {
+/**
+ * Whether a failed abort may be only logged. With the Java client's API, a caller that got only the original,
+ * abortable error would keep a producer that no longer works.
+ */
+export const mayLogAbortError = ({ finding }: FixContext): boolean => !profileOf(finding.client).isJavaPort;
+
+/** The name of the error that the `catch` around a place has caught, unless another name hides it there. */
+function caughtErrorAt(source: Source, place: TSESTree.Node): string | undefined {
+  const error = enclosingCatch(place)?.param;
+  if (error?.type !== T.Identifier) return undefined;
+  return variableNamed(source, error.name, place) === variableOf(source, error) ? error.name : undefined;
+}
+
+/**
+ * The `.catch(...)` for an abort at a place. It is empty if the abort's error can only propagate by itself,
+ * and undefined if a name that the guard needs is taken.
+ *
+ * @param newCatch - The `catch` that holds the abort, if the fix writes that too.
+ */
+export function abortGuardAt(
+  context: FixContext,
+  place: TSESTree.Node,
+  newCatch?: { readonly error: string; readonly margin: string },
+): string | undefined {
+  if (mayLogAbortError(context)) return loggingGuard(context, place);
+  const { sourceCode } = context;
+  const error = newCatch?.error ?? caughtErrorAt(sourceCode, place);
+  const margin = newCatch?.margin ?? indentAt(sourceCode, place.range[0]);
+  return error === undefined ? '' : throwingGuard(context, place, error, margin);
+}
+
+/** Appends the guard to an abort, if there is one to write. */
+export function guarded(context: FixContext, abort: TSESTree.Node): Change {
+  const guard = abortGuardAt(context, abort);
+  return guard ? [inserted(abort.range[1], guard)] : [];
+}
+
+/** The `.catch(...)` that logs an abort's error. */
+function loggingGuard(context: FixContext, place: TSESTree.Node): string | undefined {
   const { sourceCode, target } = context;
   const name = freeNameAt(sourceCode, place);
   const log = logFunctionAt(context, place);
@@ -30,25 +68,23 @@ export function abortGuardAt(context: FixContext, place: TSESTree.Node): string 
   return `.catch((${name}${target.isTyped ? ': unknown' : ''}) => ${log}(${entry}))`;
 }
 
-/** Appends the guard to an abort, if there is one to write. */
-export function guarded(context: FixContext, abort: TSESTree.Node): Change {
-  const guard = abortGuardAt(context, abort);
-  return guard === undefined ? [] : [inserted(abort.range[1], guard)];
-}
-
-/** Appends a `.catch(...)` that throws the handler's error and the abort's, if it can be written. */
-export function throwingBoth({ sourceCode, target }: FixContext, abort: TSESTree.Node): Change {
-  const error = enclosingCatch(abort)?.param;
-  const name = freeNameAt(sourceCode, abort);
-  if (error?.type !== T.Identifier || name === undefined) return [];
-  if (variableNamed(sourceCode, error.name, abort) !== variableOf(sourceCode, error)) return [];
-  if (target.builtIns < AGGREGATE_ERROR_YEAR || !isGlobalName(sourceCode, 'AggregateError', abort)) return [];
+/** The `.catch(...)` that throws the handler's error and the abort's. Empty if it cannot be written. */
+function throwingGuard(
+  { sourceCode, target }: FixContext,
+  place: TSESTree.Node,
+  error: string,
+  margin: string,
+): string {
+  const name = freeNameAt(sourceCode, place);
+  const hasAggregateError =
+    target.builtIns >= AGGREGATE_ERROR_YEAR && isGlobalName(sourceCode, 'AggregateError', place);
+  if (name === undefined || !hasAggregateError) return '';
 
   const { quote, newline, indent, semicolon } = layoutOf(sourceCode);
   const lines = [
     `.catch((${name}${target.isTyped ? ': unknown' : ''}) => {`,
-    `${indent}throw new AggregateError([${error.name}, ${name}], ${quote}${MESSAGE}${quote})${semicolon}`,
+    `${indent}throw new AggregateError([${error}, ${name}], ${quote}${MESSAGE}${quote})${semicolon}`,
     '})',
   ];
-  return [inserted(abort.range[1], lines.join(newline + indentAt(sourceCode, abort.range[0])))];
+  return lines.join(newline + margin);
 }

@@ -26,9 +26,14 @@ interface Declaration extends Code {
   readonly file: string;
 }
 
-export function typeAllowsAbort(context: FixContext, receiver: TSESTree.Node): boolean {
+/** Whether a call of a method without arguments compiles, by default `abortTransaction()`. */
+export function typeAllowsAbort(
+  context: FixContext,
+  receiver: TSESTree.Node,
+  method: string = JAVA_ABORT,
+): boolean {
   const start = { source: context.sourceCode, file: context.location.file, node: receiver };
-  const found = memberOf(context, start, JAVA_ABORT, 0);
+  const found = memberOf(context, start, method, 0);
   return found !== undefined && (found === 'any' || takesNoArguments(found.node));
 }
 

@@ -11,7 +11,7 @@ import {
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { SAFE, weakest } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { guarded } from '../editing/abort-guard.js';
+import { guarded, mayLogAbortError } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
 import { inTurn } from '../editing/in-turn.js';
 import { safetyOfAwait, safetyOfLoop } from '../preconditions/interleaving.js';
@@ -45,9 +45,10 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
     return [{ change: [inserted(call.range[0], 'await ')], messageId: 'await' }];
   }
   if (!place || !canAwaitIn(fn)) return [];
-  const isGuarded = isAbort(context, call) || rejectionHandlerOf(whole) !== undefined;
+  const isGuarded =
+    (isAbort(context, call) && mayLogAbortError(context)) || rejectionHandlerOf(whole) !== undefined;
   // Unless the error goes to a handler, it must not skip a response or the release of a resource. An abort
-  // counts as guarded, because `guardFor` gives it a `.catch()` where it needs one.
+  // counts as guarded if `guardFor` can give it a `.catch()` that only logs.
   if (!isGuarded && !enclosingTry(whole)?.handler && skipsCleanup(context, whole)) return [];
 
   const candidate = awaiting(context, call, place);
@@ -93,8 +94,8 @@ function awaiting(
 }
 
 /**
- * The `.catch()` for an abort that the fix awaits. Its failure must neither skip the statements after it, nor
- * replace the error being handled.
+ * The `.catch()` for an abort that the fix awaits. Its failure must not replace the error being handled, or
+ * skip the clean-up after it.
  */
 function guardFor(context: FixContext, call: TSESTree.Node): Change {
   const fn = enclosingFunction(call);

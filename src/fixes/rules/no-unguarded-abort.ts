@@ -1,8 +1,7 @@
-import { profileOf } from '../../clients/index.js';
 import { enclosingCatch } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { guarded, throwingBoth } from '../editing/abort-guard.js';
+import { guarded, mayLogAbortError } from '../editing/abort-guard.js';
 import { awaitingStatement } from '../editing/statements.js';
 import { canBeGuarded } from '../preconditions/after-abort.js';
 import { isUnguarded } from '../preconditions/handlers.js';
@@ -17,10 +16,8 @@ export function guardedAbort(context: FixContext): Candidate<'guard' | 'throwBot
   // A guard would keep the abort's own handler from running.
   if (!isUnguarded(node) || isTested(context)) return [];
 
-  // With the Java client's API, a caller that got only the original error could take the producer for usable.
-  const { isJavaPort } = profileOf(context.finding.client);
-  const change = isJavaPort ? throwingBoth(context, node) : guarded(context, node);
-  return change.length > 0 ? [{ change, messageId: isJavaPort ? 'throwBoth' : 'guard' }] : [];
+  const change = guarded(context, node);
+  return change.length > 0 ? [{ change, messageId: mayLogAbortError(context) ? 'guard' : 'throwBoth' }] : [];
 }
 
 /** Whether an outer handler tests the abort's error, which the added `.catch()` would keep from it. */

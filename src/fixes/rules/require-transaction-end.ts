@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { methodsOf, profileOf } from '../../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { exitsOf, type ExitStatement } from '../../support/syntax/exits.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
@@ -7,7 +7,8 @@ import { assigneeOf } from '../../support/syntax/usage.js';
 import { isGlobalName, usesOf } from '../../support/syntax/variables.js';
 import { SAFE, UNKNOWN_CALLERS } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { abortGuardAt } from '../editing/abort-guard.js';
+import { abortGuardAt, mayLogAbortError } from '../editing/abort-guard.js';
+import { abortMethodOf } from '../editing/abort-method.js';
 import { inserted, replaced } from '../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, lineBreakAt, moved } from '../editing/layout.js';
 import { namesIn, sharesVariables } from '../editing/names.js';
@@ -65,13 +66,13 @@ function beginningOf(context: FixContext): Beginning | undefined {
   const { node, client } = context.finding;
   const statement = enclosingStatement(node);
   const handle = node.parent?.type === T.AwaitExpression ? assigneeOf(node) : undefined;
-  // node-rdkafka has no `abort()`. Its `abortTransaction` takes a callback.
-  const hasAbort = methodsOf(client, 'abort').some(({ name }) => name === 'abort');
-  if (!statement || isUsing(statement) || !hasAbort) return undefined;
-  if (statement.type === T.VariableDeclaration && handle?.type === T.Identifier) {
+  const producer = calledMethod(node)?.receiver;
+  const method = abortMethodOf(context, producer ?? node);
+  if (!statement || isUsing(statement) || method === undefined) return undefined;
+  // The Java client's `beginTransaction()` returns nothing to abort.
+  if (statement.type === T.VariableDeclaration && handle?.type === T.Identifier && method === 'abort') {
     return { statement, handle, abort: `${handle.name}.abort()` };
   }
-  const producer = calledMethod(node)?.receiver;
   const endsOnProducer =
     profileOf(client).behaviour.operationsOn === 'producer' &&
     statement === awaitingStatement(node) &&
@@ -79,7 +80,7 @@ function beginningOf(context: FixContext): Beginning | undefined {
   // The abort evaluates the receiver again, so that must not be a call such as `pool.take()`.
   if (!producer || !endsOnProducer || !doesOnly(context, producer)) return undefined;
   const receiver = context.sourceCode.text.slice(...withParentheses(context.sourceCode, producer));
-  return { statement, handle: undefined, abort: `${receiver}.abort()` };
+  return { statement, handle: undefined, abort: `${receiver}.${method}()` };
 }
 
 /**
@@ -140,8 +141,10 @@ function abortBeforeExits(
     const guard = isFailure(exit) ? abortGuardAt(context, exit) : '';
     return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
   });
-  // An abort before a normal exit has no `.catch()`, so its failure reaches the callers.
-  const applicability = exits.every(isFailure) ? SAFE : UNKNOWN_CALLERS;
+  // Unless the abort's failure is only logged, it now reaches the callers where the function returned.
+  const endsAsBefore = (exit: ExitStatement): boolean =>
+    mayLogAbortError(context) ? isFailure(exit) : exit.type === T.ThrowStatement;
+  const applicability = exits.every(endsAsBefore) ? SAFE : UNKNOWN_CALLERS;
   return change.length > 0 ? [{ change, applicability, messageId: 'abortBefore' }] : [];
 }
 
@@ -173,7 +176,7 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const [start] = rangeWithComments(sourceCode, first);
   const [, stop] = rangeWithComments(sourceCode, last);
   const outer = indentAt(sourceCode, start);
-  const guard = abortGuardAt(context, first);
+  const guard = abortGuardAt(context, first, { error: 'error', margin: outer + indent });
   if (guard === undefined) return [];
   const handler = [' catch (error) {', `await ${abort}${guard}${semicolon}`, `throw error${semicolon}`];
   const pieces = ['try ', ...inBlock(sourceCode, [start, stop]), handler.join(newline + outer + indent)];

@@ -5,7 +5,8 @@
 import { cpSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { checked } from '../../harness/checked.js';
+import { checked, read } from '../../harness/checked.js';
+import { harmsOfJavaFixes } from '../../harness/fixes/java-suggestions.js';
 import { project } from '../../harness/temporary-project.js';
 
 const RULES = {
@@ -27,7 +28,11 @@ const SERVICES = [...new Set(MISTAKES.map(([folder]) => path.dirname(folder)))];
 async function rulesReporting(...folders: string[]): Promise<string[]> {
   const root = project({});
   for (const folder of folders) cpSync(path.join(FIXTURES, folder), root, { recursive: true });
-  return (await checked(root)).reports.map(({ rule }) => rule);
+  const { reports } = await checked(root);
+  for (const { file, fix, suggestions } of reports) {
+    expect(harmsOfJavaFixes(read(root, file), [fix ?? [], suggestions].flat())).toEqual([]);
+  }
+  return reports.map(({ rule }) => rule);
 }
 
 it.each(SERVICES)('accepts %s', async (service) => {

@@ -1,11 +1,13 @@
 import { expect, it } from 'vitest';
+import { fixesIn, harmsOfJavaFixes } from '../../harness/fixes/java-suggestions.js';
 import { TestProject } from '../../harness/linted-project.js';
 import { labelledProjects } from '../../harness/labelled-projects.js';
 
 it.each(labelledProjects)('$name gets the labelled reports', ({ files, labels }) => {
   const project = new TestProject(files);
   for (const [file, expected] of Object.entries(labels)) {
-    const reports = project.messages(file).map(({ ruleId, line }) => {
+    const messages = project.messages(file);
+    const reports = messages.map(({ ruleId, line }) => {
       const rule = ruleId?.replace('kafka-transactions/', '');
       return (
         expected.find((label) => label.rule === rule && label.lines[0] <= line && line <= label.lines[1]) ?? {
@@ -18,5 +20,6 @@ it.each(labelledProjects)('$name gets the labelled reports', ({ files, labels })
     expect(new Set(reports), file).toEqual(
       new Set(expected.filter((label) => !label.knownMiss && (!label.optional || reports.includes(label)))),
     );
+    expect(harmsOfJavaFixes(files[file] ?? '', fixesIn(messages))).toEqual([]);
   }
 });

@@ -24,7 +24,7 @@ import {
   type Applicability,
 } from '../../applicability.js';
 import { limited, type Candidate, type FixContext, type Source } from '../../candidate.js';
-import { guarded } from '../../editing/abort-guard.js';
+import { guarded, mayLogAbortError } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
 import { indentAt, isFirstOnLine, moved } from '../../editing/layout.js';
 import { namedErrorOf } from '../../editing/names.js';
@@ -138,7 +138,7 @@ export function conditionalAbort(
       weakest(abort.applicability, safetyOfSkipping(context, handler, rest)),
     );
   }
-  if (!isUnguarded(finding.node)) return [skipAbort(safetyOfRest)];
+  if (!isUnguarded(finding.node) || !mayLogAbortError(context)) return [skipAbort(safetyOfRest)];
   // In `await tx.abort(); throw error;`, a failed abort would still hide `error`, so the fix guards it too.
   return [skipAbort(weakest(safetyOfRest, LOGS_ABORT_ERROR), guarded(context, finding.node))];
 }

@@ -1,0 +1,23 @@
+/* Chooses the method with which a fix aborts a transaction. */
+import { methodsOf } from '../../clients/index.js';
+import { JAVA_ABORT } from '../../clients/java-methods.js';
+import type { TSESTree } from '../../support/syntax/estree.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import type { FixContext } from '../candidate.js';
+import { typeAllowsAbort } from '../restart/declared-type.js';
+import { allNodesOf, isSameReference } from '../restart/references.js';
+
+/** The name of a client's abort, if that takes no arguments and returns a promise. */
+export function abortMethodOf(context: FixContext, producer: TSESTree.Node): string | undefined {
+  const { sourceCode, finding } = context;
+  const names = methodsOf(finding.client, 'abort').map(({ name }) => name);
+  // node-rdkafka has no `abort()`. Its `abortTransaction` takes a callback.
+  if (!names.includes('abort')) return undefined;
+  if (!names.includes(JAVA_ABORT)) return 'abort';
+
+  // A wrapper of the Java client has only one of several names, such as `rollbackTransaction`.
+  const calls = allNodesOf(sourceCode).flatMap((node) => calledMethod(node) ?? []);
+  const isCalled = (name: string): boolean =>
+    calls.some((call) => call.name === name && isSameReference(sourceCode, call.receiver, producer));
+  return names.find(isCalled) ?? names.find((name) => typeAllowsAbort(context, producer, name)) ?? JAVA_ABORT;
+}
