@@ -100,7 +100,7 @@ export const parsedFiles = oncePer((_analysis: Analysis, parse: FixContext['pars
 );
 
 /** The `name` that a variable imports, by `import { name as variable }` or `const { name: variable } = …`. */
-export function importedNameOf(source: Source, variable: TSESTree.Node): TSESTree.Node | undefined {
+function importedNameOf(source: Source, variable: TSESTree.Node): TSESTree.Node | undefined {
   const binding = variableOf(source, variable)?.identifiers[0]?.parent;
   if (binding?.type === T.ImportSpecifier) return binding.imported;
   const isDestructured = binding?.type === T.Property && binding.parent.parent.type === T.VariableDeclarator;

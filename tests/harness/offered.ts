@@ -9,31 +9,26 @@ import { presetWithWholeDescriptions } from './whole-descriptions.js';
 export const EXPORTED_RESEND =
   'unsafe: Remove the retry, and send once. A timeout will now fail the call. Other code may call the function: check that each caller awaits it, recovers the producer, and does not drop the records of a failed send.';
 
-const suggestedRestart = (reason: string): string =>
-  `editor: Abort the transaction and begin a new one before sending again. ${reason}`;
+const RESTART =
+  'Abort the transaction and begin a new one before sending again. It is not automatic, because';
 
-/** The summaries of a restart that is only suggested. `iterator` is a reason that may follow them. */
+const unsafeRestart = (cause: string): string =>
+  `unsafe: ${RESTART} ${cause}. Check that each attempt sends the same record, that no other code uses the producer meanwhile, and that no caller gives up before the call ends.`;
+
+/** The summaries of a restart that is only suggested. */
 export const RESTARTS = {
-  shared: suggestedRestart(
-    'It is not automatic, because code outside this file may have the producer. Check that no other code sends into this transaction or aborts it, and that the producer has an `abortTransaction()` after which it can begin again.',
+  shared: `editor: ${RESTART} the plugin cannot tell which other code has the producer. Check that no other code sends into this transaction or aborts it, that each attempt sends the same record, and that the producer has an \`abortTransaction()\` after which it can begin again.`,
+  ownProducer: `editor: ${RESTART} this file implements a producer. Check that it has an \`abortTransaction()\` without arguments and can begin again after it, that each attempt sends the same record, and that no other code sends into this transaction.`,
+  delayed: `editor: ${RESTART} the begin lacks \`await\`. Check that nothing changes the records or begins a transaction during the added \`await\`, and that no other code sends into this transaction or aborts it.`,
+  otherFile: unsafeRestart('another file may call this function'),
+  interleaved: unsafeRestart(
+    'the plugin cannot follow each use of the producer from the top level through awaited calls',
   ),
-  ownProducer: suggestedRestart(
-    'It is not automatic, because this file implements a producer. Check that it has an `abortTransaction()` without arguments and can begin again after it, and that no other code sends into this transaction.',
+  creation: unsafeRestart('the producer is not created with `new` from known settings'),
+  secondBegin: unsafeRestart('this file begins another transaction on the producer'),
+  changing: unsafeRestart(
+    'the record is not known to hold only constants and strings that are computed before the first attempt',
   ),
-  stray: suggestedRestart(
-    'It is not automatic, because this file also sends, commits or aborts where it may not have begun a transaction. Check that no other code sends into this transaction or ends it.',
-  ),
-  delayed: suggestedRestart(
-    'It is not automatic, because the begin lacks `await`. Check that nothing changes the records or begins a transaction during the added `await`, and that no other code sends into this transaction or aborts it.',
-  ),
-  onlyIterator: suggestedRestart(
-    'Only a record that is written as `{ topic, value }` gets an autofix. Check that this one holds no iterator, which the first send would empty.',
-  ),
-  changing: suggestedRestart(
-    'Only a record that is computed before the first attempt gets an autofix. Check that no other code changes what this one reads while a send is pending.',
-  ),
-  iterator:
-    'Only a record that is written as `{ topic, value }` gets an autofix. Check that this one holds no iterator, which the first send would empty.',
 };
 
 /**

@@ -4,13 +4,21 @@
  *
  * Some fixes are safe only if nothing calls their function, so in case of doubt a file counts as imported.
  */
-import { basename, dirname, extname, parse, resolve } from 'node:path';
+import { basename, dirname, extname, join, parse, resolve } from 'node:path';
 import { MAX_INDEXED_FILES, MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
 import { codeFilesBelow } from '../../analysis/project/code-files.js';
-import { perProject, perSnapshot } from '../../analysis/project/snapshot.js';
+import { scanFile } from '../../analysis/project/file-scan.js';
+import { perSnapshot } from '../../analysis/project/snapshot.js';
 import { isFile, isInside, readSource } from '../../analysis/project/file-system.js';
-import { dependenciesIn, manifestIn, packageFolderOf } from '../../analysis/project/resolution/manifest.js';
+import { stringsOf } from '../../analysis/project/resolution/config-file.js';
+import {
+  dependenciesIn,
+  manifestIn,
+  packageFolderOf,
+  splitSpecifier,
+} from '../../analysis/project/resolution/manifest.js';
 import { resolveSpecifier } from '../../analysis/project/resolution/resolver.js';
+import { findInPackage } from '../../analysis/project/resolution/source-paths.js';
 import { withoutCommentLines } from '../../analysis/project/scan.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
 import type { FileLocation } from '../target.js';
@@ -26,13 +34,17 @@ const COMPUTED_IMPORT =
   /(?:\brequire|(?<![\w$.])import)\s*\((?!\s*(?:(?:['"][^'"]*['"]|`[^`$]*`)\s*[,)]|\)))(?=\s*(.{0,300}))/g;
 /** Functions and packages that load all the files of a folder. */
 const FOLDER_IMPORT =
-  /\b(?:require\.context|import\.meta\.glob)\b|['"](?:require-(?:all|dir|directory)|@fastify\/autoload)['"]/;
+  /\b(?:require\.context|import\.meta\.glob)\b|['"](?:require-(?:all|dir|directory)|auto-load|@fastify\/autoload)['"]/;
 /** The folder at the start of a relative path, as in `'./locales/' + name`. */
 const LEADING_FOLDER = /^['"`](\.[\w./-]*\/)/;
 const BUILD_FOLDER = /\/(?:dist|build|lib|out)\//;
 /** An argument that ends in `.json`, as in `name + '.json')`. */
 const JSON_PATH = /^[^)?]*\.json['"`]\s*\)/;
 const QUOTED_RELATIVE_PATH = /(?<=['"`])\.\.?\/[\w./-]+(?=['"`])/g;
+/** The start of an import, up to the end of its specifier. */
+const LITERAL_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`][^'"`\n]*/g;
+/** The end of a string such as `'bus.js'` or `` `${folder}/bus.js` ``. */
+const QUOTED_FILE_NAME = /['"`/\\]([\w.-]+)\.[cm]?[jt]sx?(?=['"`])/g;
 
 const mayBeCode = (file: string): boolean =>
   SOURCE_FILE.test(file) ||
@@ -79,24 +91,50 @@ function hasPathTo(name: string, other: string, root: string): boolean {
   );
 }
 
-const filesMatching = perProject((pattern, root): readonly string[] => {
-  const expression = new RegExp(pattern);
-  return codeFilesIn(root).filter((file) => expression.test(readSource(file, MAX_SCANNED_BYTES) ?? ''));
+/** Whether an import that is not resolved may be an alias of a file, as `@lib/bus` is of bus.js. */
+const hasAliasOf = (name: string, other: string, root: string): boolean =>
+  scanFile(other).imports.some(
+    ({ specifier }) =>
+      specifier.includes('/') &&
+      parse(specifier).name === name &&
+      !dependenciesIn(packageFolderOf(dirname(other), root)).has(splitSpecifier(specifier)?.name ?? '') &&
+      resolveSpecifier(specifier, other, root).kind !== 'file',
+  );
+
+/** The names, without folder and extension, of the source files that a file has in strings of no import. */
+const namedFilesIn = perSnapshot((file): readonly string[] => {
+  const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
+  return Array.from(text.replaceAll(LITERAL_IMPORT, '').matchAll(QUOTED_FILE_NAME), ([, name = '']) => name);
 });
 
-/** Whether the text of another file of the project matches a pattern without flags. Nothing is parsed. */
-export const mayOccurInOtherFile = ({ file, root }: FileLocation, { source }: RegExp): boolean =>
-  isFile(file) &&
-  (codeFilesIn(root).length > MAX_INDEXED_FILES ||
-    filesMatching(source, root).some((other) => other !== file));
+/** Whether another file has a file's name in a string, as in `join(__dirname, 'hooks', 'bus.js')`. */
+export function isNamedInOtherFile({ file, root }: FileLocation): boolean {
+  const { name } = parse(file);
+  return (
+    isFile(file) && codeFilesIn(root).some((other) => other !== file && namedFilesIn(other).includes(name))
+  );
+}
 
-/** Whether the `main` of a file's package.json names it. */
-export function isMainFile({ file, root }: FileLocation): boolean {
+/** The paths in an `exports` map, for all its subpaths and conditions. */
+const targetsIn = (map: unknown): string[] =>
+  typeof map === 'object' && map !== null ? Object.values(map).flatMap(targetsIn) : stringsOf(map);
+
+/**
+ * Whether the users of a package may load a file, because the package has an entry file. `npm init` writes a
+ * `main` for applications too, so that file must exist. Of a private package only the entry files count, and
+ * what those import is found as any import is.
+ */
+export function isExposedByEntryFile({ file, root }: FileLocation): boolean {
   const folder = packageFolderOf(dirname(file), root);
-  const main = manifestIn(folder)?.['main'];
-  if (typeof main !== 'string') return false;
-  const target = resolveSpecifier(`./${main}`, resolve(folder, 'package.json'), root);
-  return target.kind === 'file' && target.file === file;
+  const manifest = manifestIn(folder);
+  if (!manifest || !isFile(file)) return false;
+
+  const paths = [...targetsIn(manifest['exports']), ...stringsOf(manifest['main']), 'index.js'];
+  // A pattern such as `"./*": "./dist/*.js"` may stand for any file.
+  const entries = paths.map((path) =>
+    path.includes('*') ? file : findInPackage(join(folder, path), folder, root),
+  );
+  return manifest['private'] === true ? entries.includes(file) : entries.some(Boolean);
 }
 
 export function mayHaveUnindexedImporter(file: string, root: string): boolean {
@@ -106,7 +144,7 @@ export function mayHaveUnindexedImporter(file: string, root: string): boolean {
   const packageName = manifestIn(ownPackage)?.['name'];
 
   function mayLoadFile(other: string): boolean {
-    if (importedFiles(other, root).includes(file)) return true;
+    if (importedFiles(other, root).includes(file) || hasAliasOf(parse(file).name, other, root)) return true;
     const otherPackage = packageFolderOf(dirname(other), root);
     if (typeof packageName === 'string' && dependenciesIn(otherPackage).has(packageName)) return true;
     // To build a path into the package `plugins/mail`, a file must be in one of those folders, or name one.

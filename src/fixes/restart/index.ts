@@ -1,5 +1,5 @@
 /*
- * The autofix "Restart the transaction". It keeps a retry, and gives each attempt a transaction of its own:
+ * The fix "Restart the transaction". It keeps a retry, and gives each attempt a transaction of its own:
  *
  *     } catch (error) {
  *       if (error.name !== 'TimeoutException') throw error;
@@ -9,32 +9,18 @@
  *     }
  *
  * The abort discards everything in the transaction, so the conditions ensure that the resend replaces all
- * of it. They do not ask how callers handle a rejection, because a call that succeeded still succeeds.
+ * of it. restart-tier.ts decides whether `--fix` applies it.
  */
 import { categoryOf, RETRIABLE_CATEGORIES, type Category } from '../../taxonomy/index.js';
-import { isAwaited } from '../../support/syntax/usage.js';
-import {
-  DELAYS_SEND,
-  HAS_STRAY_CALL,
-  MAY_BE_ITERATOR,
-  MAY_CHANGE_RECORD,
-  OWN_PRODUCER,
-  SAFE,
-  SHARES_PRODUCER,
-  weakest,
-  type Applicability,
-} from '../applicability.js';
 import type { FixContext, Unnamed } from '../candidate.js';
 import { onlyLogsAfterSend } from './after-send.js';
 import { restartEdits } from './edits.js';
-import { hasJavaApi, implementsBegin } from './java-api.js';
+import { hasJavaApi } from './java-api.js';
 import { lastFailureRejects } from './last-failure.js';
 import { holdsOnlyThisSend } from './only-send.js';
-import { allCallsOn } from './producer-calls.js';
-import { retryOf, type Retry } from './retry.js';
+import { safetyOfRestart } from './restart-tier.js';
+import { retryOf } from './retry.js';
 import { sendsSameRecords } from './same-records.js';
-import { isConstantDuring, sendsSingleRecord } from './single-record.js';
-import { hasStrayCall } from './stray-calls.js';
 
 const CURABLE: readonly Category[] = [...RETRIABLE_CATEGORIES, 'producer-abortable'];
 
@@ -56,17 +42,6 @@ const CONDITIONS = [
   hasJavaApi,
 ];
 
-/** A restart is automatic only if this file shows all the code that can reach its producer. */
-function safetyForProducer(context: FixContext, { producer, begin }: Retry): Applicability {
-  // A `class Bus { beginTransaction() { … } }` of this file may not behave like Java's producer.
-  if (implementsBegin(context.sourceCode)) return OWN_PRODUCER;
-  // An added `await` delays the send past a caller's next step, as in `publish(buffer); buffer.length = 0`.
-  if (!isAwaited(begin)) return DELAYS_SEND;
-  const calls = allCallsOn(context, producer);
-  if (!calls) return SHARES_PRODUCER;
-  return hasStrayCall(context, calls) ? HAS_STRAY_CALL : SAFE;
-}
-
 /** The restart for a resend, if it meets every condition. */
 export function withRestart(given: FixContext): Unnamed[] {
   // The fix neither deletes nor skips a call, so `logger.info()` may count as a log line by its name alone.
@@ -78,12 +53,6 @@ export function withRestart(given: FixContext): Unnamed[] {
   if (!onlyLogsAfterSend(given, retry)) return [];
 
   const change = restartEdits(context.sourceCode, retry);
-  const applicability = weakest(
-    safetyForProducer(context, retry),
-    sendsSingleRecord(context, retry.send) ? SAFE : MAY_BE_ITERATOR,
-    retry.send.arguments.every((record) => isConstantDuring(context, retry, record))
-      ? SAFE
-      : MAY_CHANGE_RECORD,
-  );
-  return change ? [{ change, applicability, autofix: { is: 'restart' } }] : [];
+  if (!change) return [];
+  return [{ change, applicability: safetyOfRestart(context, retry), autofix: { is: 'restart' } }];
 }

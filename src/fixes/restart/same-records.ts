@@ -21,7 +21,7 @@ import { aliasesOf, isAssigned, isInConstructor, referencesLike } from './refere
 import type { Retry } from './retry.js';
 
 /** The variables and the fields of `this` that some code reads. */
-export const inputsIn = (source: Source, code: readonly TSESTree.Node[]): TSESTree.Node[] =>
+const inputsIn = (source: Source, code: readonly TSESTree.Node[]): TSESTree.Node[] =>
   code
     .flatMap((part) => nodesIn(source, part))
     .filter((node) =>

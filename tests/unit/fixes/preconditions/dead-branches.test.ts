@@ -10,7 +10,9 @@ const PATCH = 'export function withDeadline(producer) { producer.transaction = (
 
 function offerFor(settings: string, setUp: string, other = ''): string | undefined {
   const code = `import { Kafka, Partitioners } from 'kafkajs';
-    export const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 'orders', ${settings} });
+    const DEFAULTS = { idempotent: true };
+    const kafka = new Kafka({ brokers: process.env.BROKERS.split(',') });
+    const producer = kafka.producer({ transactionalId: 'orders', ${settings} });
     ${setUp}
     export async function publish(record) {
       const tx = await producer.transaction();
@@ -25,7 +27,7 @@ function offerFor(settings: string, setUp: string, other = ''): string | undefin
   return offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd)[0]?.summary;
 }
 
-it.each(['', 'createPartitioner: Partitioners.LegacyPartitioner'])(
+it.each(['', 'createPartitioner: Partitioners.LegacyPartitioner', '...DEFAULTS'])(
   'removes the branch with `%s`',
   (settings) => {
     expect(offerFor(settings, '')).toBe('autofix');
@@ -43,10 +45,44 @@ it.each([
   [
     'an importer patches the producer',
     '',
-    '',
+    'export { producer };',
     `import { producer } from './publish.js'; ${PATCH} withDeadline(producer);`,
   ],
   ['a package gets the producer', '', "import { withDeadline } from 'deadline'; withDeadline(producer);", ''],
+  ['its settings are imported', '...options', "import { options } from 'deadline';", ''],
+  ['a package gets its settings', '...DEFAULTS', "import { tune } from 'deadline'; tune(DEFAULTS);", ''],
 ])('only suggests the removal if %s', (_name, settings, setUp, other) => {
   expect(offerFor(settings, setUp, other)).toMatch(SUGGESTED);
+});
+
+it.each([
+  'withDeadline({ producer, ms: 30 });',
+  'withDeadline([producer]);',
+  'withDeadline(() => producer);',
+  'new withDeadline(producer);',
+  'withDeadline(kafka);',
+  'withDeadline.targets.push(producer);',
+  'withDeadline.target = producer;',
+  'const options = { producer }; withDeadline(options);',
+  'const alias = producer; withDeadline(alias);',
+  'function limit(target) { withDeadline({ target }); } limit(producer);',
+])('only suggests the removal after `%s`', (setUp) => {
+  expect(offerFor('', `import { withDeadline } from 'deadline'; ${setUp}`)).toMatch(SUGGESTED);
+});
+
+it("only suggests the removal if unknown code gets a producer with the Java client's API", () => {
+  const summaryAfter = (setUp: string): string | undefined => {
+    const code = `import { withDeadline } from 'deadline';
+      export async function rollBack(producer) {
+        ${setUp}
+        try { await producer.abortTransaction(); } catch (error) {
+          if (error.name === 'TransactionAbortableException') return producer.abortTransaction();
+          throw error;
+        }
+      }`;
+    return offersOf(code, 'app.js', /around-abort/)[0]?.summary;
+  };
+
+  expect(summaryAfter('')).toBe('autofix');
+  expect(summaryAfter('withDeadline({ producer });')).toMatch(SUGGESTED);
 });

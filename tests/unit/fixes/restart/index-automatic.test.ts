@@ -1,4 +1,4 @@
-// "Restart the transaction" is an autofix only if the file shows all the code that can reach the producer.
+// "Restart the transaction" is an autofix only if nothing calls its function, or one file shows the program.
 
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -46,71 +46,54 @@ describe('a producer that its file creates', () => {
       "import * as java from 'java-kafka'; const SETTINGS = { id: process.env.ID ?? 'a' };",
     ],
     ['new Producer()', "const { Producer } = require('java-kafka');"],
-  ])('is restarted automatically: %s', (value, head) => {
-    expect(offerFor(created(value, head))).toBe('autofix');
+    ['getProducer()', ''],
+    ['create()', "import { getProducer as create } from 'java-kafka';"],
+    ['new KafkaProducer({ inner })', "import { inner } from './kafka.js';"],
+    ['new KafkaProducer({ onReady(self) { globalThis.shared = self; } })', ''],
+    ['kafka.producer()', 'export const kafka = new Kafka();'],
+    ["new KafkaProducer({ 'interceptor.classes': [Audit] })", "import { Audit } from './kafka.js';"],
+    [
+      'new KafkaProducer(settings)',
+      'const settings = {}; settings.onReady = (self) => (globalThis.shared = self);',
+    ],
+  ])('gets an unsafe fix if another file imports the function: %s', (value, head) => {
+    expect(offerFor(created(value, head), { ...IMPORTER, 'kafka.js': '' })).toBe(RESTARTS.otherFile);
   });
 
   it.each([
-    ['a getter of the package', 'getProducer()', ''],
-    [
-      'a getter under the name of a factory',
-      'create()',
-      "import { getProducer as create } from 'java-kafka';",
-    ],
     ["the project's factory", 'create()', "import { create } from './kafka.js';"],
     ["the project's class", 'new Bus()', "import { Bus } from './kafka.js';"],
     ["a bundler's alias", 'new Bus()', "import { Bus } from '@app/kafka';"],
     ['a factory of this file', 'create()', `const create = () => (globalThis.shared = ${NEW});`],
     ['a global', 'new Producer()', ''],
-    ['a wrapper around another', 'new KafkaProducer({ inner })', "import { inner } from './kafka.js';"],
-    [
-      'a constructor with a callback',
-      'new KafkaProducer({ onReady(self) { globalThis.shared = self; } })',
-      '',
-    ],
-    ['an exported client', 'kafka.producer()', 'export const kafka = new Kafka();'],
-    [
-      'a constructor with a plug-in',
-      "new KafkaProducer({ 'interceptor.classes': [Audit] })",
-      "import { Audit } from './kafka.js';",
-    ],
-    [
-      'settings that get a callback later',
-      'new KafkaProducer(settings)',
-      'const settings = {}; settings.onReady = (self) => (globalThis.shared = self);',
-    ],
     ['a cache', `(globalThis.shared ??= ${NEW})`, ''],
   ])('may be shared if it comes from %s', (_name, value, head) => {
     expect(offerFor(created(value, head), { ...IMPORTER, 'kafka.js': '' })).toBe(RESTARTS.shared);
   });
 
   it.each([
-    ['export const createProducer = () => new KafkaProducer();', 'autofix'],
-    ['exports.createProducer = () => { const made = new KafkaProducer(); return made; };', 'autofix'],
-    ['let one; export function createProducer() { return (one ??= new KafkaProducer()); }', RESTARTS.shared],
-    ["export { createProducer } from './pool.js';", RESTARTS.shared],
-    ['const one = new KafkaProducer(); export const createProducer = () => one;', RESTARTS.shared],
-  ])("is judged by the installed factory's code: %s", (factory, offer) => {
+    'export const createProducer = () => new KafkaProducer();',
+    'exports.createProducer = () => { const made = new KafkaProducer(); return made; };',
+    'let one; export function createProducer() { return (one ??= new KafkaProducer()); }',
+    "export { createProducer } from './pool.js';",
+    'const one = new KafkaProducer(); export const createProducer = () => one;',
+  ])("gets an unsafe fix whatever the installed factory's code: %s", (factory) => {
     const installed = {
       'node_modules/java-kafka/package.json': '{}',
       'node_modules/java-kafka/index.js': factory,
     };
 
-    expect(offerFor(created('createProducer()'), { ...IMPORTER, ...installed })).toBe(offer);
+    expect(offerFor(created('createProducer()'), { ...IMPORTER, ...installed })).toBe(RESTARTS.otherFile);
   });
 
   it.each([
-    ["import { getProducer } from 'java-kafka'; await getProducer().send(record);", '', RESTARTS.shared],
-    ["new (require('java-kafka/pool').Producer)().abortTransaction();", '', RESTARTS.shared],
-    [
-      "export { shared } from 'java-kafka';",
-      "import { shared } from './a.js'; shared.send(record);",
-      RESTARTS.shared,
-    ],
-    ["import { state } from 'java-kafka'; state.failNext('send'); console.log(state.sent);", '', 'autofix'],
-    ['', 'export const route = (request, response) => response.send();', 'autofix'],
-  ])('may be shared by its package if other files import that and send: %s %s', (a, b, offer) => {
-    expect(offerFor(KEPT, { ...IMPORTER, 'a.js': a, 'b.js': b })).toBe(offer);
+    ["import { getProducer } from 'java-kafka'; await getProducer().send(record);", ''],
+    ["new (require('java-kafka/pool').Producer)().abortTransaction();", ''],
+    ["export { shared } from 'java-kafka';", "import { shared } from './a.js'; shared.send(record);"],
+    ["import { state } from 'java-kafka'; state.failNext('send'); console.log(state.sent);", ''],
+    ['', 'export const route = (request, response) => response.send();'],
+  ])('gets an unsafe fix whatever other files do with its package: %s %s', (a, b) => {
+    expect(offerFor(KEPT, { ...IMPORTER, 'a.js': a, 'b.js': b })).toBe(RESTARTS.otherFile);
   });
 
   it("may be shared if its package is the project's own", () => {
@@ -142,13 +125,18 @@ describe('a producer that its file creates', () => {
     expect(offerFor(`${KEPT}\n${escape}`)).toBe(RESTARTS.shared);
   });
 
+  it('is restarted automatically in an unused function, unless a framework may call that', () => {
+    expect(offerFor(KEPT.replace('export ', ''), {})).toBe('autofix');
+    expect(offerFor(KEPT.replace('publish', 'POST'), {})).toBe(RESTARTS.otherFile);
+  });
+
   it('may be shared if it is declared as an export', () => {
     expect(offerFor(KEPT.replace('const producer', 'export const producer'))).toBe(RESTARTS.shared);
   });
 
   it.each([
-    ['this.#producer', `#producer = ${NEW};`, 'autofix'],
-    ['this.#producer', `#producer; constructor() { this.#producer = ${NEW}; }`, 'autofix'],
+    ['this.#producer', `#producer = ${NEW};`, RESTARTS.otherFile],
+    ['this.#producer', `#producer; constructor() { this.#producer = ${NEW}; }`, RESTARTS.otherFile],
     ['this.#producer', '#producer; constructor(given) { this.#producer = given; }', RESTARTS.shared],
     [
       'this.#producer',
@@ -157,6 +145,8 @@ describe('a producer that its file creates', () => {
     ],
     ['this.#producer', `#producer = ${NEW}; get client() { return this.#producer; }`, RESTARTS.shared],
     ['this.producer', `producer = ${NEW};`, RESTARTS.shared],
+    ['this.producer', `private readonly producer = ${NEW};`, RESTARTS.otherFile],
+    ['this.producer', 'constructor(private producer) {}', RESTARTS.shared],
   ])('is kept only by a private field: %s with `%s`', (field, members, offer) => {
     expect(
       offerFor(`${IMPORT} export class Bus { ${members} async publish(value) { ${retry(field)} } }`),
@@ -168,8 +158,8 @@ describe('a producer that its file creates', () => {
       async function write(producer, record) { ${retry('producer', 'record')} }
       export const publish = (value) => write(orders, { topic: 'orders', value });`;
 
-    expect(offerFor(code)).toBe('autofix');
-    expect(offerFor(`${code} export { write };`)).toBe(`${RESTARTS.shared} ${RESTARTS.iterator}`);
+    expect(offerFor(code)).toBe(RESTARTS.otherFile);
+    expect(offerFor(`${code} export { write };`)).toBe(RESTARTS.shared);
   });
 });
 
@@ -186,61 +176,74 @@ describe("the file's other calls on the producer", () => {
       if (error.name === 'TransactionAbortableException') await producer.abortTransaction();
       throw error;
     }`,
-  ])('may be `%s`', (body) => {
-    expect(offerFor(audit(body))).toBe('autofix');
-  });
-
-  it.each([
     'await producer.abortTransaction();',
     COMMIT,
     `${BEGIN} ${COMMIT} await ${SEND};`,
     `${BEGIN} try { ${COMMIT} } finally { console.log('done'); } await ${SEND};`,
     `${BEGIN} setTimeout(() => ${SEND}, 1000); ${COMMIT}`,
     `producer.beginTransaction(); await ${SEND}; ${COMMIT}`,
-  ])('may not be `%s`', (body) => {
-    expect(offerFor(audit(body))).toBe(RESTARTS.stray);
+  ])('leave an unsafe fix: `%s`', (body) => {
+    expect(offerFor(audit(body))).toBe(RESTARTS.otherFile);
   });
 
-  it('may be in a helper that only a transaction calls', () => {
-    const code = `${audit(`${BEGIN} await tryAbort();`)}
-      async function tryAbort() { await producer.abortTransaction().catch(() => producer.close()); }`;
+  it.each(['', 'export { tryAbort };', 'export const rollBack = () => tryAbort();'])(
+    'leave an unsafe fix if they are in a helper: %s',
+    (rest) => {
+      const code = `${audit(`${BEGIN} await tryAbort();`)}
+        async function tryAbort() { await producer.abortTransaction().catch(() => producer.close()); }`;
 
-    expect(offerFor(code)).toBe('autofix');
-    expect(offerFor(`${code} export { tryAbort };`)).toBe(RESTARTS.stray);
-    expect(offerFor(`${code} export const rollBack = () => tryAbort();`)).toBe(RESTARTS.stray);
-  });
+      expect(offerFor(`${code} ${rest}`)).toBe(RESTARTS.otherFile);
+    },
+  );
 });
 
 describe('a producer that is a parameter', () => {
-  const SHARED = `${RESTARTS.shared} ${RESTARTS.iterator}`;
-
   it('is restarted automatically if no other file may load this one', () => {
     expect(offerFor(GIVEN, {})).toBe('autofix');
     expect(offerFor(GIVEN.replace('function publish', 'function send'), {})).toBe('autofix');
-    expect(offerFor(GIVEN, IMPORTER)).toBe(SHARED);
-    expect(offerFor(GIVEN, { 'load.js': 'await import(process.argv[2]);' })).toBe(SHARED);
-    expect(offerFor(GIVEN, { 'package.json': '{ "exports": "./publish.js" }' })).toBe(SHARED);
+    expect(offerFor(GIVEN, IMPORTER)).toBe(RESTARTS.shared);
+    expect(offerFor(GIVEN, { 'load.js': 'await import(process.argv[2]);' })).toBe(RESTARTS.shared);
+    expect(offerFor(GIVEN, { 'package.json': '{ "exports": "./publish.js" }' })).toBe(RESTARTS.shared);
   });
 
   it.each<Files>([
     { 'main.js': "const { publish } = require('@lib/publish');" },
-    { 'main.js': "const { audit, publish: send } = require('@lib/orders');" },
-    { 'main.js': "const publish = require('@lib/orders'); publish(producer, record);" },
-    { 'main.js': 'export function start({ publish }) { publish(producer, record); }' },
-    // A function of its own cannot be told from those by its text.
-    { 'main.js': 'async function publish() {} await publish();' },
     { 'main.js': "require('auto-load')('lib').orders.publish(producer, record);" },
-    { 'package.json': '{ "main": "publish.js" }' },
-    { 'package.json': '{ "main": "./publish" }' },
   ])('may come from a file whose import is not resolved: %o', (files) => {
-    expect(offerFor(GIVEN, files)).toBe(SHARED);
+    expect(offerFor(GIVEN, files)).toBe(RESTARTS.shared);
+  });
+
+  it.each([
+    "const { audit, publish: send } = require('@lib/orders');",
+    "const publish = require('@lib/orders'); publish(producer, record);",
+    'export function start({ publish }) { publish(producer, record); }',
+    'async function publish() {} await publish();',
+  ])("does not come from a file that has only the function's name: %s", (main) => {
+    expect(offerFor(GIVEN, { 'main.js': main })).toBe('autofix');
+  });
+
+  it.each<[Files, string]>([
+    [{ 'package.json': '{ "main": "index.js" }' }, 'autofix'],
+    [{ 'package.json': '{ "main": "publish.js" }' }, RESTARTS.otherFile],
+    [{ 'package.json': '{ "main": "./publish" }' }, RESTARTS.otherFile],
+    [{ 'package.json': '{}', 'index.js': '' }, RESTARTS.otherFile],
+    [{ 'package.json': '{ "main": "dist/api.js" }', 'src/api.ts': '' }, RESTARTS.otherFile],
+    [{ 'index.js': '' }, 'autofix'],
+    [
+      { 'package.json': '{ "private": true, "exports": { "./a": { "import": "./publish.js" } } }' },
+      RESTARTS.otherFile,
+    ],
+    [{ 'package.json': '{ "private": true, "exports": { "./*": "./*.js" } }' }, RESTARTS.otherFile],
+    [{ 'main.js': "new Worker('publish.js');" }, RESTARTS.otherFile],
+  ])('may come through an entry file, or a file that names this one: %o', (files, offer) => {
+    expect(offerFor(GIVEN, files)).toBe(offer);
   });
 
   it("may come from a file that has the name of an anonymous function's file", () => {
     const code = GIVEN.replace('async function publish', 'default async function');
 
     expect(offerFor(code, { 'main.js': "require('@lib/publisher');" })).toBe('autofix');
-    expect(offerFor(code, { 'main.js': "require('@lib/publish');" })).toBe(SHARED);
+    expect(offerFor(code, { 'main.js': "require('@lib/publish');" })).toBe(RESTARTS.shared);
   });
 
   it.each([
@@ -249,12 +252,12 @@ describe('a producer that is a parameter', () => {
       "import { shared } from './kafka.js'; await publish(shared, { topic: 'orders', value: 'a' });",
       RESTARTS.shared,
     ],
-    [`await publish(${NEW}, { topic: 'orders', messages: globalThis.pending });`, RESTARTS.onlyIterator],
-    ["import { onOrder } from './kafka.js'; onOrder(publish);", SHARED],
-    ['await publish(...globalThis.job);', SHARED],
+    [`await publish(${NEW}, { topic: 'orders', messages: globalThis.pending });`, RESTARTS.changing],
+    ["import { onOrder } from './kafka.js'; onOrder(publish);", RESTARTS.shared],
+    ['await publish(...globalThis.job);', RESTARTS.shared],
     ['module.exports = { publish };', 'autofix'],
-    ['exports.publish = publish; exports.start = () => globalThis.register(exports);', SHARED],
-    ["module.exports = { publish }; require('./kafka.js').register(module.exports);", SHARED],
+    ['exports.publish = publish; exports.start = () => globalThis.register(exports);', RESTARTS.shared],
+    ["module.exports = { publish }; require('./kafka.js').register(module.exports);", RESTARTS.shared],
   ])('is judged by what its file passes: %s', (call, offer) => {
     expect(offerFor(`${GIVEN}\n${call}`, { 'kafka.js': '' })).toBe(offer);
   });
@@ -267,7 +270,86 @@ it.each([
 ])('only suggests the restart if another file may put an iterator into %s', (record) => {
   const code = `${IMPORT} const producer = ${NEW}; export async function publish(value) { ${retry('producer', record)} }`;
 
-  expect(offerFor(code)).toBe(RESTARTS.onlyIterator);
+  expect(offerFor(code)).toBe(RESTARTS.otherFile);
+});
+
+describe('a program of one file', () => {
+  const script = (calls: string, head = `const producer = ${NEW};`, body = retry()): string =>
+    `${IMPORT} ${head} await producer.initTransactions();
+    async function publish(value) { ${body} }
+    ${calls}`;
+  const CALL = "await publish('a');";
+
+  it.each([
+    CALL,
+    `${CALL} await publish(\`order-\${process.argv[2]}\`); await producer.close();`,
+    `async function main() { try { ${CALL} } finally { await producer.close(); } } await main();`,
+    `await (async () => { ${CALL} })();`,
+  ])('is restarted automatically with `%s`', (calls) => {
+    expect(offerFor(script(calls))).toBe('autofix');
+  });
+
+  it('is restarted automatically at its top level, and in a `.catch()`', () => {
+    const send = "producer.send({ topic: 'orders', value })";
+    const chained = `await producer.beginTransaction();
+      await ${send}.catch((error) => { if (error.name !== 'TimeoutException') throw error; return ${send}; });
+      await producer.commitTransaction();`;
+
+    expect(offerFor(`${IMPORT} const producer = ${NEW}; const value = 'a'; ${retry()}`)).toBe('autofix');
+    expect(offerFor(script(CALL, undefined, chained))).toBe('autofix');
+  });
+
+  it.each([
+    "publish('a');",
+    "const sent = publish('a'); await sent;",
+    "await Promise.race([publish('a'), new Promise((resolve) => setTimeout(resolve, 50))]);",
+    `process.on('warning', async () => { await publish('alert'); }); ${CALL}`,
+    `async function main() { ${CALL} } main();`,
+    `async function* steps() { ${CALL} } (await steps()).next();`,
+    `const main = async function again() { setTimeout(again, 5); ${CALL} }; await main();`,
+    `setTimeout(() => producer.abortTransaction(), 50); ${CALL}`,
+    `process.on('SIGTERM', () => producer.close()); ${CALL}`,
+  ])('gets an unsafe fix with `%s`', (calls) => {
+    expect(offerFor(script(calls))).toBe(RESTARTS.interleaved);
+  });
+
+  it('gets an unsafe fix if another file can call one of its functions', () => {
+    const code = script(`export async function stop() { await producer.close(); } ${CALL} await stop();`);
+
+    expect(offerFor(code, {})).toBe('autofix');
+    expect(offerFor(code, { 'package.json': MANIFEST.replace('{', '{ "main": "publish.js",') })).toBe(
+      RESTARTS.interleaved,
+    );
+  });
+
+  it.each([
+    'const producer = getProducer();',
+    'const producer = await createProducer({});',
+    "import { inner } from './kafka.js'; const producer = new KafkaProducer({ inner });",
+    'const producer = new KafkaProducer({ onReady(self) { globalThis.shared = self; } });',
+    "import { Audit } from './kafka.js'; const producer = new KafkaProducer({ 'interceptor.classes': [Audit] });",
+    'const settings = {}; settings.onReady = console.log; const producer = new KafkaProducer(settings);',
+  ])('gets an unsafe fix after `%s`', (head) => {
+    expect(offerFor(script(CALL, head), { 'kafka.js': '' })).toBe(RESTARTS.creation);
+  });
+
+  it('gets an unsafe fix if it has another begin', () => {
+    const code = script(`${CALL} await producer.beginTransaction(); await producer.commitTransaction();`);
+
+    expect(offerFor(code)).toBe(RESTARTS.secondBegin);
+  });
+
+  it.each([
+    `${IMPORT} const producer = ${NEW}; const value = { id: 1 };
+      try { ${retry()} } catch (error) { await producer.close(); throw error; }`,
+    `${IMPORT} async function publish(producer, record) { ${retry('producer', 'record')} }
+      export async function save(record) { await publish(${NEW}, record); }`,
+  ])('is restarted, and does not lose its retry, with the setting `unsafeFixes`: %#', (code) => {
+    const cwd = project({ 'package.json': MANIFEST, 'publish.js': code });
+    const [fix] = offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd, { unsafeFixes: true });
+
+    expect(fix?.output).toContain('abortTransaction()');
+  });
 });
 
 describe('a record that each attempt evaluates', () => {
@@ -275,59 +357,66 @@ describe('a record that each attempt evaluates', () => {
     'state.js':
       "export const TOPIC = 'orders'; export let current; export const set = (next) => (current = next);",
   };
-  const sending = (
-    record: string,
-    before = '',
-  ): string => `${IMPORT} import { TOPIC, current } from './state.js';
+  const CALL = 'const order = { id: 1 }; await publish(order);';
+  const sending = (record: string, before = '', call = CALL): string =>
+    `${IMPORT} import { current } from './state.js';
+    const TOPIC = 'orders';
     const producer = ${NEW};
-    export async function publish(order) { ${before} ${retry('producer', record)} }`;
+    export async function publish(order) { ${before} ${retry('producer', record)} }
+    ${call}`;
 
   it.each([
-    ["{ topic: TOPIC, key: `a`, value: order, headers: { source: 'shop' } }", ''],
-    ['{ topic: TOPIC, value }', 'const value = JSON.stringify(order);'],
-    ['record', 'const record = { topic: TOPIC, value: JSON.stringify(order) };'],
-  ])('may be %s', (record, before) => {
-    expect(offerFor(sending(record, before), { ...IMPORTER, ...STATE })).toBe('autofix');
+    ["{ topic: TOPIC, key: `a`, value: order, headers: { source: 'shop' } }", '', "await publish('a');"],
+    ['{ topic: TOPIC, value }', 'const value = JSON.stringify(order);', CALL],
+    ['record', 'const record = { topic: TOPIC, value: JSON.stringify(order) };', CALL],
+    ['order', '', "await publish({ topic: TOPIC, value: 'a' });"],
+  ])('may be %s', (record, before, call) => {
+    expect(offerFor(sending(record, before, call), STATE)).toBe('autofix');
+    expect(offerFor(sending(record, before, call), { ...IMPORTER, ...STATE })).toBe(RESTARTS.otherFile);
   });
 
-  it.each(['JSON.stringify(order)', 'order.next', '`${order}`', 'new Set(order)', '{ ...order }', 'current'])(
-    'may change if its value is %s',
-    (value) => {
-      expect(offerFor(sending(`{ topic: TOPIC, value: ${value} }`), { ...IMPORTER, ...STATE })).toBe(
-        RESTARTS.changing,
-      );
-    },
-  );
+  it.each([
+    'order',
+    'JSON.stringify(order)',
+    'order.next',
+    '`${order}`',
+    'new Set(order)',
+    '{ ...order }',
+    'current',
+  ])('may change if its value is %s', (value) => {
+    expect(offerFor(sending(`{ topic: TOPIC, value: ${value} }`), STATE)).toBe(RESTARTS.changing);
+  });
 
   it.each([
-    ['', 'autofix'],
-    ['await publish({ id: 1 });', 'autofix'],
-    ['const order = { id: 1 }; const sent = publish(order); await 0; order.id = 2;', RESTARTS.changing],
+    ['', RESTARTS.otherFile],
+    ['await publish({ id: 1 });', RESTARTS.changing],
+    ['const order = { id: 1 }; const sent = publish(order); await 0; order.id = 2;', RESTARTS.interleaved],
   ])("is judged by its file's calls if no other file has one: %s", (call, offer) => {
-    const code = `${sending("{ topic: 'orders', value: JSON.stringify(order) }")} ${call}`;
+    const code = sending("{ topic: 'orders', value: JSON.stringify(order) }", '', call);
 
     expect(offerFor(code, STATE)).toBe(offer);
   });
 
-  it('may change if the top level assigns its variable', () => {
-    const code = `${sending('{ topic: TOPIC, value }')} let value = 'a'; const first = publish(); await 0; value = 'b';`;
-
-    expect(offerFor(code, STATE)).toBe(RESTARTS.changing);
-  });
-
-  it('may both change and hold an iterator if it has a spread', () => {
-    expect(offerFor(sending("{ topic: 'orders', value: 'a', ...order }"))).toBe(
-      `${RESTARTS.onlyIterator} ${RESTARTS.changing.replace(/^.*?again. /, '')}`,
-    );
+  it.each([
+    ['{ topic: TOPIC, value }', '', "let value = 'a'; value += 'b'; await publish();"],
+    ["{ topic: 'orders', value: 'a', ...order }", '', CALL],
+    ['{ topic: TOPIC, value }', "const value = Buffer.from('a');", CALL],
+    [
+      'order',
+      '',
+      "const record = { topic: TOPIC, value: 'a' }; globalThis.last = record; await publish(record);",
+    ],
+  ])('may change if it is %s after `%s` with `%s`', (record, before, call) => {
+    expect(offerFor(sending(record, before, call), STATE)).toBe(RESTARTS.changing);
   });
 
   it.each([
-    ['const value = order;', 'autofix'],
-    ['const value = JSON.stringify(order);', RESTARTS.changing],
-    ['const { value } = order;', RESTARTS.changing],
-  ])('is judged by `%s` inside the loop', (declaration, offer) => {
+    ['const value = order;', "'a'", 'autofix'],
+    ['const value = JSON.stringify(order);', 'globalThis.order', RESTARTS.changing],
+    ['const { value } = order;', 'globalThis.order', RESTARTS.changing],
+  ])('is judged by `%s` inside the loop', (declaration, argument, offer) => {
     const code = `${IMPORT} const producer = ${NEW};
-      export async function publish(order) {
+      async function publish(order) {
         await producer.beginTransaction();
         for (let attempt = 1; ; attempt++) {
           ${declaration}
@@ -336,7 +425,8 @@ describe('a record that each attempt evaluates', () => {
           }
         }
         await producer.commitTransaction();
-      }`;
+      }
+      await publish(${argument});`;
 
     expect(offerFor(code)).toBe(offer);
   });

@@ -233,7 +233,7 @@ describe('a begin without `await`', () => {
     'try { return publish(buffer); } finally { buffer.length = 0; }',
     'const send = publish; const done = send(buffer); buffer.length = 0; return done;',
   ])('gets only a suggestion, because a caller may run `%s`', (body) => {
-    expect(summaryOf(caller(body), code)).toBe(`${RESTARTS.delayed} ${RESTARTS.iterator}`);
+    expect(summaryOf(caller(body), code)).toBe(RESTARTS.delayed);
   });
 
   it.each(['isBusy = true;', 'const release = lock.take();'])(
