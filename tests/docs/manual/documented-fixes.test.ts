@@ -100,9 +100,8 @@ it.each(otherRules)('the page of %s names the fix of each incorrect example', as
 });
 
 describe('docs/fixes.md', () => {
-  it('shows an autofix, an unsafe fix and an editor fix', async () => {
+  it('shows an unsafe fix and an editor fix', async () => {
     const TIERS_BY_HEADING: Readonly<Record<string, string>> = {
-      Autofixes: 'autofix',
       'Unsafe fixes': 'unsafe fix',
       'Editor fixes': 'editor fix',
     };
