@@ -7,7 +7,8 @@ import { resolved } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import { ANY_CODE, MAY_BE_WRAPPED, OTHER_ERRORS, SAFE, type Applicability } from '../applicability.js';
 import { directOperationsAt } from '../calls.js';
-import type { FixContext } from '../candidate.js';
+import type { FixContext, Source } from '../candidate.js';
+import { baseOf } from '../restart/references.js';
 import { awaitsUnknownCode } from './failures.js';
 import { attemptOf } from './handlers.js';
 import { isLentOrPatched, isUntouched } from './untouched-producer.js';
@@ -20,10 +21,12 @@ const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
       (test === finding.node || (!canBeTrue && sources.some(({ id }) => id === finding.error))),
   );
 
-/** The `tx` of `tx.abort()`, or the `producer` of `abort()` after `abort = promisify(….bind(producer))`. */
-function clientObjectOf({ sourceCode }: FixContext, call: TSESTree.Node): TSESTree.Node | undefined {
-  if (call.type !== T.CallExpression) return undefined;
-  const binding = nodesIn(sourceCode, resolved(sourceCode, call.callee))
+/**
+ * The client's object behind a call. It is `producer` for `tx.abort()` after
+ * `const tx = { abort: promisify(producer.abortTransaction.bind(producer)) }`, and otherwise the receiver.
+ */
+function clientObjectOf(source: Source, call: TSESTree.CallExpression): TSESTree.Node | undefined {
+  const binding = nodesIn(source, resolved(source, baseOf(call.callee)))
     .filter((node) => node.type === T.CallExpression)
     .find((node) => calledMethod(node)?.name === 'bind');
   return binding?.arguments[0] ?? calledMethod(call)?.receiver;
@@ -31,16 +34,18 @@ function clientObjectOf({ sourceCode }: FixContext, call: TSESTree.Node): TSESTr
 
 /** Whether the producer may throw errors that its client does not have. */
 function mayThrowOtherErrors(context: FixContext): boolean {
-  const { analysis, finding } = context;
+  const { analysis, finding, sourceCode } = context;
   // The failed call may be that of a helper, so the objects of all the file's operations count.
-  const receivers = analysis.sources
-    .filter(({ node }) => directOperationsAt(context, node).size > 0)
-    .flatMap(({ node }) => clientObjectOf(context, node) ?? []);
+  const calls = [...new Set(analysis.sources.map(({ node }) => node))]
+    .filter((node) => node.type === T.CallExpression)
+    .filter((call) => directOperationsAt(context, call).size > 0);
+  const receivers = calls.flatMap((call) => calledMethod(call)?.receiver ?? []);
+  if (receivers.some((receiver) => isLentOrPatched(context, receiver))) return true;
   // With the Java client's API, the creation need not be seen: a fix relies on the error's name instead.
-  if (profileOf(finding.client).isJavaPort) {
-    return receivers.some((receiver) => isLentOrPatched(context, receiver));
-  }
-  return receivers.length === 0 || !receivers.every((receiver) => isUntouched(context, receiver));
+  if (profileOf(finding.client).isJavaPort) return false;
+
+  const objects = calls.flatMap((call) => clientObjectOf(sourceCode, call) ?? []);
+  return objects.length === 0 || !objects.every((object) => isUntouched(context, object));
 }
 
 /** The tier of a fix that relies on a test being never true. */

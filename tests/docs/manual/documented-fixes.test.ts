@@ -309,9 +309,9 @@ describe('docs/reference/fixes.md', () => {
   it.each(cells)('says $answer for $autofix with $client', async ({ autofix, client, answer }) => {
     const spelling = SPELLINGS[client];
     const body = spelling && BODIES[autofix]?.(spelling);
-    // In an exported function, a resend has no other autofix than the restart.
-    const modifier = autofix === 'Restart the transaction' ? 'export ' : '';
-    const code = `${spelling?.setUp}\n${modifier}async function publish(record) { ${body} }`;
+    // In a function that is called, a resend has no other autofix than the restart.
+    const call = autofix === 'Restart the transaction' ? "await publish('a');" : '';
+    const code = `${spelling?.setUp}\nasync function publish(record) { ${body} }\n${call}`;
     const tiers = await tiersOf({ code, language: 'js' }, MAIN_RULES);
 
     expect(tiers).toHaveLength(1);

@@ -1,5 +1,5 @@
-// Runs programs before and after `check --fix`, on a client whose first send is written and then times out.
-// A lenient client accepts the resend. A strict one refuses it, as Java's does.
+// Runs programs before and after `check` restarts them, on a client whose first send is written and then times
+// out. A lenient client accepts the resend. A strict one refuses it, as Java's does.
 
 import path from 'node:path';
 import { runInNewContext } from 'node:vm';
@@ -49,15 +49,18 @@ async function play(code: string, call: string, isStrict: boolean): Promise<[str
 }
 
 const IMPORTER = { 'main.js': "import { publish } from './publish.js'; await publish('a');" };
+/** What `npm init -y` writes. */
+const NEW_PROJECT = { 'package.json': '{ "name": "shop", "version": "1.0.0", "main": "index.js" }' };
+const UNSAFE = ['--unsafe-fixes'];
 
 it.each([
-  ["the README's example", README_EXAMPLE, "publish(new KafkaProducer(), { value: 'a' })", {}],
-  ['a producer from `new`', keeping('new KafkaProducer'), "publish('a')", IMPORTER],
-  ["a producer from a package's factory", keeping('createProducer'), "publish('a')", IMPORTER],
-])('commits the record once after the fix: %s', async (_name, before, call, files) => {
+  ["the README's example", README_EXAMPLE, "publish(new KafkaProducer(), { value: 'a' })", NEW_PROJECT, []],
+  ['a producer from `new`', keeping('new KafkaProducer'), "publish('a')", IMPORTER, UNSAFE],
+  ["a producer from a package's factory", keeping('createProducer'), "publish('a')", IMPORTER, UNSAFE],
+])('commits the record once after the fix: %s', async (_name, before, call, files, flags) => {
   const manifest = '{ "private": true, "type": "module", "dependencies": { "java-kafka": "1.0.0" } }';
   const cwd = project({ 'package.json': manifest, 'publish.js': before, ...files });
-  await invoked(['check', '--fix'], cwd);
+  await invoked(['check', '--fix', ...flags], cwd);
   const after = read(cwd, 'publish.js');
 
   expect(await play(before, call, false)).toEqual(['fulfilled', ['a', 'a']]);
