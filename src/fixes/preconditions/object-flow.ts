@@ -25,7 +25,7 @@ export interface ObjectFlow {
    * import, an exported variable or a public field, is an origin itself.
    */
   readonly origins: readonly TSESTree.Node[];
-  /** The expressions that read it, except to pass it to a function of this file. */
+  /** The expressions that read it, except to pass it to a function of this file or to one of its holders. */
   readonly uses: readonly TSESTree.Node[];
 }
 
@@ -33,6 +33,7 @@ export function flowOf(context: FixContext, object: TSESTree.Node): ObjectFlow {
   const { sourceCode } = context;
   const origins: TSESTree.Node[] = [];
   const uses = new Set<TSESTree.Node>();
+  const followed = new Set<TSESTree.Node>();
   const expressions = new Set([withoutAwait(object)]);
   // The loop also visits the expressions that it adds.
   for (const expression of expressions) {
@@ -42,6 +43,7 @@ export function flowOf(context: FixContext, object: TSESTree.Node): ObjectFlow {
 
     const assigned = references.flatMap((reference) => valueAssignedTo(reference) ?? []);
     for (const value of [...(values ?? []), ...assigned]) {
+      followed.add(withoutAwait(value));
       if (!isAbsentValue(value)) expressions.add(withoutAwait(value));
     }
     for (const read of references.filter((reference) => !valueAssignedTo(reference))) {
@@ -50,7 +52,8 @@ export function flowOf(context: FixContext, object: TSESTree.Node): ObjectFlow {
       else uses.add(read);
     }
   }
-  return { origins, uses: [...uses] };
+  // The `producer` of `this.producer = producer` was followed, so it hides nothing.
+  return { origins, uses: [...uses].filter((use) => !followed.has(unwrapped(use))) };
 }
 
 function withoutAwait(expression: TSESTree.Node): TSESTree.Node {

@@ -7,9 +7,9 @@ interface Edit {
   readonly text: string;
 }
 
-/** The abort, under any of its names, with a `.catch()` or a `catch` right after it. */
+/** The abort, under any of its names, with a `.catch()`, or in the block that a `catch` follows. */
 const HANDLED_ABORT = new RegExp(
-  `\\.(?:${JAVA_METHODS.abort.join('|')})\\(\\)(?:\\s*\\.catch\\(|;?\\s*\\}\\s*catch)(?![^}]*throw new AggregateError)`,
+  `\\.(?:${JAVA_METHODS.abort.join('|')})\\(\\)(?:\\s*\\.catch\\(|[^{}]*\\}\\s*catch)(?![^}]*throw new AggregateError)`,
   'g',
 );
 const CALLED_METHOD = /(?<=\.)\w+(?=\()/g;

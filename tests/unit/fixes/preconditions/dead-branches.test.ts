@@ -86,3 +86,17 @@ it("only suggests the removal if unknown code gets a producer with the Java clie
   expect(summaryAfter('')).toBe('autofix');
   expect(summaryAfter('withDeadline({ producer });')).toMatch(SUGGESTED);
 });
+
+it("removes the branch for an injected producer with the Java client's API", () => {
+  const code = `export class Publisher {
+    constructor(producer) { this.producer = producer; }
+    async rollBack() {
+      try { await this.producer.abortTransaction(); } catch (error) {
+        if (error.name === 'TransactionAbortableException') return this.producer.abortTransaction();
+        throw error;
+      }
+    }
+  }`;
+
+  expect(offersOf(code, 'app.js', /around-abort/)[0]?.summary).toBe('autofix');
+});
