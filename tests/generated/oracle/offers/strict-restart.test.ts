@@ -1,5 +1,5 @@
-// Runs programs before and after `check` restarts them, on a client whose first send is written and then times
-// out. A lenient client accepts the resend. A strict one refuses it, as Java's does.
+// Runs programs before and after `check` restarts them, on a client whose first send is written and then
+// times out. A lenient client accepts the resend. A strict one refuses it, as Java's does.
 
 import path from 'node:path';
 import { runInNewContext } from 'node:vm';
