@@ -52,8 +52,11 @@ Options:
                         record those of one rule; can be repeated
       --prune-suppressions
                         remove the recorded errors that no longer occur
+      --pass-on-unpruned-suppressions
+                        with --preset eslint, pass even if some are left to remove
       --suppressions-location PATH
-                        the file or folder to use instead of eslint-suppressions.json
+                        the file or folder to use instead of the nearest
+                        eslint-suppressions.json
       --quiet           leave out warnings
       --max-warnings N  exit with 1 if there are more warnings
       --error-on-unchecked

@@ -1,6 +1,7 @@
 import { existsSync, statSync, type Stats } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { foldersUpTo, isInside, realPathOf } from '../analysis/project/file-system.js';
+import { projectRootOf } from '../analysis/project/resolution/project-root.js';
 
 /**
  * The path of an argument. One that reaches the working directory through a link, as `$PWD` can, is spelled
@@ -25,3 +26,6 @@ export function statOf(path: string): Stats | undefined {
 /** The root of the git repository that a folder is in. */
 export const repositoryOf = (folder: string): string | undefined =>
   [...foldersUpTo(folder)].find((ancestor) => existsSync(join(ancestor, '.git')));
+
+/** The root of the working directory's project. `projectRootOf` takes a file, which need not exist. */
+export const workingRootOf = (cwd: string): string => projectRootOf(join(cwd, 'package.json'), cwd);

@@ -36,6 +36,8 @@ export interface BaselineOptions {
   readonly recorded: readonly string[];
   /** Whether to lower the counts that are too high. */
   readonly prunes: boolean;
+  /** `--pass-on-unpruned-suppressions`: a count that is too high gets only its note. */
+  readonly passesUnpruned: boolean;
   /** `--preset eslint`: the run has the same rules and settings as the project's ESLint. */
   readonly isESLint: boolean;
   /** The absolute paths that the arguments name. A missing file counts as deleted only inside of them. */
@@ -136,7 +138,7 @@ function updateBaseline(
   const conflict = conflictOf(changes);
   return conflict === undefined
     ? { entries, failures: writeBaseline(baseline, entries) }
-    : { entries: baseline.entries, failures: [conflict] };
+    : { entries: baseline.entries, failures: [`${baseline.location}: ${conflict}`] };
 }
 
 const isExceeded = ({ errors, recordedElsewhere }: Tally, allowed: number): boolean =>
@@ -187,7 +189,7 @@ export function applyBaseline(run: CheckRun, baseline: BaselineFile, options: Ba
         ? `ESLint fails on that. Run \`${command}\`.`
         : 'Run again with --prune-suppressions.';
       notes.push({ kind: 'unused-suppression', file, message: `${counts} ${advice}` });
-      if (command) pruneCommands.add(command);
+      if (command && !options.passesUnpruned) pruneCommands.add(command);
     }
   }
 
@@ -197,6 +199,7 @@ export function applyBaseline(run: CheckRun, baseline: BaselineFile, options: Ba
     notes,
     errors: [...result.errors, ...failures],
     baselined: hidden.size,
+    ...(baseline.folder !== baseline.cwd && { baselineAbove: baseline.location }),
     ...(pruneCommands.size > 0 && { pruneCommands: [...pruneCommands] }),
   };
 }

@@ -11,7 +11,7 @@ import { progressOn } from '../terminal/progress.js';
 import { ruleNamed } from '../rule-pages.js';
 import type { Io } from '../terminal/io.js';
 import { UsageError } from '../usage-error.js';
-import { DEFAULT_LOCATION, readBaseline } from './baseline-file.js';
+import { readBaseline, type BaselineFile } from './baseline-file.js';
 import { applyBaseline, type BaselineOptions } from './baseline.js';
 import { checkFiles, type CheckRun } from './check-files.js';
 import { baselineConflict, commentNotes } from './eslint-conflicts.js';
@@ -37,6 +37,7 @@ const OPTIONS = {
   'suppress-all': { type: 'boolean' },
   'suppress-rule': { type: 'string', multiple: true },
   'prune-suppressions': { type: 'boolean', default: false },
+  'pass-on-unpruned-suppressions': { type: 'boolean', default: false },
   'suppressions-location': { type: 'string' },
   quiet: { type: 'boolean' },
   'max-warnings': { type: 'string' },
@@ -56,11 +57,17 @@ function warningLimit(value = '-1'): number {
 type Values = ReturnType<typeof parsed<typeof OPTIONS>>['values'];
 
 /** The command lines of `check --preset eslint` and of ESLint, each with the options of this run. */
-function commandLinesOf(values: Values, { invocation }: Io): BaselineOptions['commands'] {
+function commandLinesOf(
+  values: Values,
+  { invocation }: Io,
+  { cwd, folder }: BaselineFile,
+): BaselineOptions['commands'] {
   const repeated = (name: 'config' | 'suppressions-location' | 'settings' | 'rule'): string[] =>
     [values[name] ?? []].flat().map((value) => `--${name} ${quoted(value)}`);
   const shared = [...repeated('config'), ...repeated('suppressions-location')];
   const launcher = process.versions['pnp'] === undefined ? 'npx --no --' : 'yarn run';
+  // ESLint reads only the suppressions file of its working directory.
+  const changeFolder = folder === cwd ? [] : [`cd ${relativePath(folder, cwd)} &&`];
   return {
     check: [
       `${invocation} check --preset eslint`,
@@ -68,7 +75,7 @@ function commandLinesOf(values: Values, { invocation }: Io): BaselineOptions['co
       ...repeated('settings'),
       ...repeated('rule'),
     ].join(' '),
-    eslint: [`${launcher} eslint .`, ...shared].join(' '),
+    eslint: [...changeFolder, `${launcher} eslint .`, ...shared].join(' '),
   };
 }
 
@@ -117,7 +124,7 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   const location = values['suppressions-location'];
   const recorded = rulesToRecord(values);
   const mustExist = location !== undefined && recorded.length === 0;
-  const baseline = readBaseline(location ?? DEFAULT_LOCATION, io.cwd, mustExist);
+  const baseline = readBaseline(location, io.cwd, mustExist);
   const eslint = isESLint ? undefined : eslintSetUpOf(io.cwd);
   const configuration = await loadConfiguration({
     ...values,
@@ -142,10 +149,11 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   const applied = applyBaseline(run, baseline, {
     recorded,
     prunes: values['prune-suppressions'],
+    passesUnpruned: values['pass-on-unpruned-suppressions'],
     isESLint,
     folders: options.paths.map((path) => argumentPathOf(path, io.cwd)),
     severities: options.severitiesIn(),
-    commands: commandLinesOf(values, io),
+    commands: commandLinesOf(values, io, baseline),
     // A suppressions file at another location is taken not to be the one that ESLint reads.
     conflictOf: (changes) =>
       eslint && location === undefined

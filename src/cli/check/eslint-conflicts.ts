@@ -1,7 +1,6 @@
 /* Says where a run of `check` with a preset of its own would work against the project's ESLint. */
 import { quoted } from '../invocation.js';
 import type { CountChange } from './baseline.js';
-import { DEFAULT_LOCATION } from './baseline-file.js';
 import type { CheckRun } from './check-files.js';
 import type { ESLintSetUp } from './eslint-set-up.js';
 import type { Note } from './result.js';
@@ -59,7 +58,7 @@ export function baselineConflict(
   const shared = `To take the rules and settings from ${name}, run ${commandWith(command, '--preset', 'eslint')}; --config can name another configuration. `;
   const separate = commandWith(command, '--suppressions-location', 'kafka-suppressions.json');
   return (
-    `${DEFAULT_LOCATION}: The file is not changed, because ESLint reads it too and could fail on it: ${reason}. ` +
+    `The file is not changed, because ESLint reads it too and could fail on it: ${reason}. ` +
     `${canBePreset ? shared : ''}To give check a file of its own, run ${separate}, and pass that option to every later run.`
   );
 }

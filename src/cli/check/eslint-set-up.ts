@@ -10,7 +10,7 @@ import { foldersUpTo, namesInFolder } from '../../analysis/project/file-system.j
 import { manifestIn } from '../../analysis/project/resolution/manifest.js';
 import { installedFolderOf } from '../../analysis/project/resolution/packages.js';
 import { relativePath } from '../../support/relative-path.js';
-import { repositoryOf } from '../paths.js';
+import { repositoryOf, workingRootOf } from '../paths.js';
 import { loadLibrary } from '../../analysis/project/load-library.js';
 import { configContentsOf, type ConfigContents } from './config-contents.js';
 import { appliesTo } from './config-scopes.js';
@@ -88,7 +88,7 @@ function readsSuppressions(cwd: string): boolean {
 /** Undefined if the project has no ESLint configuration. */
 export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   const files = [FLAT_CONFIG, LEGACY_CONFIG].flatMap((pattern) =>
-    [...foldersUpTo(cwd, repositoryOf(cwd) ?? cwd)].flatMap((folder) =>
+    [...foldersUpTo(cwd, repositoryOf(cwd) ?? workingRootOf(cwd))].flatMap((folder) =>
       namesInFolder(folder).flatMap((name) =>
         pattern.test(name) ? { path: join(folder, name), pattern } : [],
       ),

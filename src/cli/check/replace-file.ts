@@ -2,14 +2,14 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isInside } from '../../analysis/project/file-system.js';
 import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
+import { workingRootOf } from '../paths.js';
 
 /**
  * The real file that a path leads to. Throws if that is read-only, or lies outside the project. For a path
  * outside the working directory's project, its own project counts.
  */
 function writablePathOf(path: string, cwd: string): string {
-  // `projectRootOf` takes a file, so name one in the working directory. It need not exist.
-  const workingRoot = projectRootOf(join(cwd, 'package.json'), cwd);
+  const workingRoot = workingRootOf(cwd);
   const root = isInside(workingRoot, path) ? workingRoot : projectRootOf(path, cwd);
   const target = fs.realpathSync(path);
   if (!isInside(fs.realpathSync(root), target)) {

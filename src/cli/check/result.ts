@@ -140,6 +140,8 @@ export interface CheckResult {
   readonly suppressed: number;
   /** The number of errors that the suppressions file has recorded. */
   readonly baselined: number;
+  /** The path of the suppressions file, if it was found above the working directory. */
+  readonly baselineAbove?: string;
   /** Present if unused entries of the suppressions file fail the run: the commands that remove them. */
   readonly pruneCommands?: readonly string[];
   /** The number of warnings that `--quiet` leaves out. */

@@ -98,9 +98,12 @@ async function expectCommitAndPushChecks(folder: string, env?: Record<string, st
 }
 
 it('has the hooks of the manual in the example for husky', async () => {
-  // The example has ESLint, so it adds the option that the manual names below its snippets.
+  // The example has ESLint, so it adds the options that the manual names for a team.
   const read = async (file: string): Promise<string> =>
-    (await readFile(path.join(setups, 'husky', file), 'utf8')).replace(' --preset eslint', '');
+    (await readFile(path.join(setups, 'husky', file), 'utf8')).replace(
+      ' --preset eslint --pass-on-unpruned-suppressions',
+      '',
+    );
   const documented = (language: string): Promise<string> =>
     snippet('docs/integrations.md', 'husky and lint-staged', language);
 
@@ -220,7 +223,7 @@ describe('husky with lint-staged', () => {
       await succeeds(`${BIN}eslint . --fix --pass-on-unpruned-suppressions`, folder);
       expect(await read('src/reviewed.js')).toContain(comment);
       expect((await run(`${CHECK} --fix`, folder)).stdout).toContain('ESLint fails on that.');
-      expect(await statuses()).toEqual([2, 1, 1]);
+      expect(await statuses()).toEqual([2, 1, 0]);
       await succeeds(`${CHECK} --prune-suppressions`, folder);
       expect(await statuses()).toEqual([0, 0, 0]);
 

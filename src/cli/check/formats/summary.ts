@@ -83,7 +83,7 @@ function coverageText(result: CheckResult, hasReports: boolean): string {
  * there are no problems.
  */
 export function summaryOf(result: CheckResult): string[] {
-  const { reports, coverage, fixed, errors, pruneCommands } = result;
+  const { reports, coverage, fixed, errors, baselineAbove, pruneCommands } = result;
   const unchecked = uncheckedIn(result);
   const kept = keptProducersIn(result.notes);
   const hasReports = reports.length + result.suppressed + result.baselined + result.hiddenWarnings > 0;
@@ -91,6 +91,7 @@ export function summaryOf(result: CheckResult): string[] {
     ...(fixed.length > 0 ? [`Fixed ${counted(fixed.length, 'file')}.`] : []),
     ...(hasReports || coverage.length > 0 ? [problemsText(result)] : []),
     `${coverageText(result, hasReports)} Preset: ${result.preset}.`,
+    ...(baselineAbove ? [`Used the suppressions in ${baselineAbove}.`] : []),
     ...(kept > 0 ? [`${counted(kept, 'producer')} may stay unusable after a failure: see the notes.`] : []),
     ...(unchecked > 0
       ? [`Could not check transactions in ${counted(unchecked, 'place')}: see the notes.`]

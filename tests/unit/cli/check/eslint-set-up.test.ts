@@ -150,6 +150,43 @@ describe('--preset eslint', () => {
       ],
     });
   });
+
+  it('fails only on new errors with --pass-on-unpruned-suppressions', async () => {
+    const args = ['--preset', 'eslint', '--pass-on-unpruned-suppressions'];
+    const files = { [CONFIG]: config('recommended'), 'a.js': CORRECT, [FILE]: allowing(RULE) };
+    const result = await checked(project(files), ...args);
+
+    expect(result).toMatchObject({ code: 0, notes: [{ kind: 'unused-suppression' }] });
+    expect(result).not.toHaveProperty('pruneCommands');
+    expect(await checked(project({ ...files, 'b.js': FLOATING }), ...args)).toMatchObject({ code: 1 });
+  });
+});
+
+describe("in a package below ESLint's baseline", () => {
+  const inPackage = (text: string, rule: string): string => {
+    const folder = project({
+      'package.json': JSON.stringify({ workspaces: ['orders'] }),
+      [CONFIG]: config('recommended'),
+      [FILE]: allowing(rule).replace('a.js', 'orders/a.js'),
+      'orders/package.json': '{}',
+      'orders/a.js': text,
+    });
+    return path.join(folder, 'orders');
+  };
+
+  it('says to run ESLint in the folder of the baseline', async () => {
+    expect(await checked(inPackage(CORRECT, STRICT_RULE), '--preset', 'eslint')).toMatchObject({
+      code: 1,
+      pruneCommands: ['cd .. && npx --no -- eslint . --prune-suppressions'],
+    });
+  });
+
+  it('records no rule that ESLint would fail on', async () => {
+    const { code, errors } = await checked(inPackage(BOTH, RULE), '--suppress-all');
+
+    expect(code).toBe(2);
+    expect(errors.join()).toContain(`../${FILE}: The file is not changed`);
+  });
 });
 
 describe('--fix in a hook, with a baseline', () => {
