@@ -20,8 +20,8 @@ function declaresPromise({ name, receiver, invocation }: ClientCall): boolean | 
 /** The methods that the same file awaits on the receiver of a call. */
 function awaitedMethodsOf({ project }: Interpreter, { receiver, invocation }: ClientCall): string[] {
   const { code, frame, site } = invocation;
-  // The parameter of another function may be another kind of producer.
-  const isParameter = nameIn(untyped(receiver), 'parameter') !== undefined;
+  // The parameter of another function may be another kind of producer, unless it is kept as `this.producer`.
+  const isParameter = nameIn(untyped(receiver), 'parameter') !== undefined && code?.path[0] !== 'this';
   const functions = isParameter && frame ? [frame.closure.fn] : project.moduleOf(site.at.file)?.functions;
 
   const owner = code?.path.slice(0, -1).join();
@@ -31,14 +31,14 @@ function awaitedMethodsOf({ project }: Interpreter, { receiver, invocation }: Cl
 }
 
 /**
- * Whether the code awaits enough of the calls that block in Java. One stray `await` is harmless on a blocking
- * client, so an abort alone is not enough. A send or a begin shows nothing: in Java they do not block either.
+ * Whether the code awaits enough of the producer's calls to show that they return promises. One stray `await`
+ * is harmless on a blocking client, so an abort alone is not enough. A send returns a future in Java too.
  */
 function awaitsBlockingCalls(interpreter: Interpreter, call: ClientCall): boolean {
   const awaited = awaitedMethodsOf(interpreter, call);
   const awaits = (names: readonly string[]): boolean => names.some((name) => awaited.includes(name));
-  const { commit, abort, init, sendOffsets } = JAVA_METHODS;
-  return awaits(commit) || (awaits(abort) && awaits([...init, ...sendOffsets]));
+  const { commit, abort, init, begin, sendOffsets } = JAVA_METHODS;
+  return awaits(commit) || (awaits(abort) && awaits([...init, ...begin, ...sendOffsets]));
 }
 
 /**
