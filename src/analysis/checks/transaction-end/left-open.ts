@@ -15,6 +15,7 @@
 import type { Operation } from '../../../taxonomy/index.js';
 import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
+import { reachable } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -27,6 +28,7 @@ import { isExportedOrReturned, outliving } from '../queries/exits.js';
 import { Transactions } from '../queries/report-sites.js';
 import type { DetailOf } from '../finding-kind.js';
 import { isUnrecovered } from '../recovery/fates/fate.js';
+import { OwnedTransactions } from './owned-transactions.js';
 
 /**
  * Whether an error leaves a transaction that must be aborted. It does not after a fatal error or a recovery,
@@ -57,11 +59,14 @@ const isOpen = (state: State, session: Session): boolean =>
 interface OpenOnProducer {
   readonly report: CheckReport;
   readonly producer: Value;
-  readonly hasFailed: boolean;
+  readonly error: ErrorRecord | undefined;
+  /** The path has stored the producer where other code can read it. */
+  readonly isStored: boolean;
 }
 
 export const leftOpen: Check = ({ interpreter, report, fates }) => {
   const transactions = new Transactions();
+  const owned = new OwnedTransactions();
   const reports: CheckReport[] = [];
   const onProducers: OpenOnProducer[] = [];
   /** For each producer, its operations on paths without a begin, as in a `stop()` method. */
@@ -98,7 +103,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     };
   }
 
-  function noteOpenAtExit({ state, kind, entry }: Exit, session: Session): void {
+  function noteOpenAtExit({ state, kind, entry }: Exit, session: Session, isStored: boolean): void {
     const [error] = state.errors;
     const described =
       kind === 'throw'
@@ -108,12 +113,14 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
 
     const found = { ...described, endsScript: entry.kind === 'module' };
     const { producer, handle } = session;
-    if (handle === producer) onProducers.push({ report: found, producer, hasFailed: error !== undefined });
-    else reports.push(found);
+    if (handle === producer) onProducers.push({ report: found, producer, error, isStored });
+    else if (!isStored) reports.push(found);
   }
 
   /** Whether other files can reach the producer, or another function of this file may end its transaction. */
-  function mayBeEndedElsewhere({ report: found, producer, hasFailed }: OpenOnProducer): boolean {
+  function mayBeEndedElsewhere({ report: found, producer, error, isStored }: OpenOnProducer): boolean {
+    if (owned.isOwned(found.call, producer, error)) return false;
+    if (isStored) return true;
     // A wrapper may have other methods that end a transaction, as in `finally { await producer.destroy(); }`.
     if (isCreatedJavaProducer(producer)) return true;
     const isCreatedHere = creationSiteOf(producer)?.at.file === interpreter.project.linted.file;
@@ -123,12 +130,17 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     if (elsewhere?.has('close') && !withHandle.has(found.call)) return true;
     if (elsewhere?.has('abort')) return true; // as in a `rollBack()` method
     // A transaction that has failed needs an abort, so one on any path counts. Any other needs a commit.
-    return hasFailed ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
+    return error ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
   }
 
   return {
-    operation({ state, site, operation, session, producer, call, method, invocation }) {
+    calledUnknown(_callee, call) {
+      owned.noteUnknownCall(call);
+    },
+    operation(event) {
+      const { state, site, operation, session, producer, call, method, invocation } = event;
       transactions.note(call);
+      owned.noteOperation(event);
       if (!session.begin) addTo(operationsWithoutBegin, producer, operation);
       else if (operation === 'abort') abortedAfterBegin.add(producer);
       if (operation !== 'begin') return;
@@ -150,12 +162,16 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     exit(exit) {
       const { state, kind } = exit;
       if (kind !== 'return' && kind !== 'throw') return;
+      owned.noteExit(state);
       const open = state.sessions.filter((session) => session.begin && isOpen(state, session));
       if (open.length === 0) return;
 
       // Other code can end a transaction that is returned or stored.
+      const returned = reachable(interpreter.values, state, [exit.value], 'all');
       const kept = outliving(interpreter, exit);
-      for (const session of open) if (!kept.has(session.handle)) noteOpenAtExit(exit, session);
+      for (const session of open) {
+        if (!returned.has(session.handle)) noteOpenAtExit(exit, session, kept.has(session.handle));
+      }
     },
     finish() {
       for (const open of onProducers) if (!mayBeEndedElsewhere(open)) reports.push(open.report);

@@ -1,0 +1,67 @@
+/*
+ * Tells whether a function has to end its transaction itself, although other code holds the producer and
+ * could do so. It has to if it always begins the transaction, and commits it on another path:
+ *
+ *   await producer.beginTransaction();
+ *   if (records.length === 0) return; // no caller expects an open transaction
+ *   await producer.commitTransaction();
+ */
+import type { ErrorRecord } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { ownersOf, untyped, type Value } from '../../domain/values.js';
+import type { Invocation } from '../../engine/interpreter.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { looksLikeProducerRecovery } from '../../name-guesses/recovery.js';
+
+const hasFailedSend = ({ errors }: State): boolean => errors.some(({ table }) => table?.operation === 'send');
+
+/** Its answers are final once all entry points have run. A transaction is identified by its begin. */
+export class OwnedTransactions {
+  readonly #committed = new Set<Site>();
+  readonly #abortedAfterSend = new Set<Site>();
+  /** The transactions that a failed send can leave open, so that the callers have to end them. */
+  readonly #leftToCallers = new Set<Site>();
+  /** The transactions that a wrapper's method may end, as in `finally { await producer.destroy(); }`. */
+  readonly #endedByWrapper = new Set<Site>();
+  /** The producers whose transactions span calls, as with `if (!isOpen) begin()` or a `flush()` that commits. */
+  readonly #endedWithoutBegin = new Set<Value>();
+
+  noteOperation({ operation, state, session: { begin }, producer }: OperationEvent): void {
+    if (operation !== 'commit' && operation !== 'abort') return;
+    if (!begin) {
+      if (state.isOnSuccessPath) this.#endedWithoutBegin.add(producer);
+    } else if (operation === 'commit') {
+      this.#committed.add(begin);
+    } else if (hasFailedSend(state)) {
+      this.#abortedAfterSend.add(begin);
+    }
+  }
+
+  noteUnknownCall({ state, receiver, code }: Invocation): void {
+    if (!state.isOnSuccessPath) return;
+    for (const { phase, begin, producer } of state.sessions) {
+      const isOnProducer = phase === 'open' && ownersOf(producer).includes(untyped(receiver));
+      if (begin && isOnProducer && looksLikeProducerRecovery(code?.path.at(-1) ?? '')) {
+        this.#endedByWrapper.add(begin);
+      }
+    }
+  }
+
+  noteExit(state: State): void {
+    if (!hasFailedSend(state)) return;
+    for (const { phase, begin, isClosed } of state.sessions) {
+      if (begin && phase === 'open' && !isClosed) this.#leftToCallers.add(begin);
+    }
+  }
+
+  /** @param error - The error with which the path leaves the transaction open. */
+  isOwned(begin: Site, producer: Value, error: ErrorRecord | undefined): boolean {
+    if (!this.#committed.has(begin)) return false;
+    if (this.#endedWithoutBegin.has(producer) || this.#endedByWrapper.has(begin)) return false;
+    // An error tells the caller to end the transaction, as in `publish(producer).catch(abort)`. But a caller
+    // has no such handler if the function ends the transaction after every failed send.
+    const endsAfterErrors = this.#abortedAfterSend.has(begin) && !this.#leftToCallers.has(begin);
+    return !error || (!error.table && endsAfterErrors);
+  }
+}

@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest';
+import { reportCount } from '../../../../harness/reports.js';
+
+const RULE = 'require-transaction-end';
+const SEND = "await producer.send({ topic: 'orders', value: input });";
+const COMMIT = 'await producer.commitTransaction();';
+const ABORTING = `try { ${SEND} } catch (error) { await producer.abortTransaction(); throw error; } ${COMMIT}`;
+
+const PRODUCERS = {
+  received: (body: string): string => `export async function publish(producer, input) { ${body} }`,
+  exported: (body: string): string => `import { KafkaProducer } from 'acme-kafka';
+    export const producer = new KafkaProducer({ 'transactional.id': 'orders-0' });
+    export async function publish(input) { ${body} }
+    export async function stop() { await producer.close(); }`,
+  'created on first use': (body: string): string => `import { KafkaProducer } from 'acme-kafka';
+    let producer;
+    export async function publish(input) {
+      if (!producer) {
+        producer = new KafkaProducer({ 'transactional.id': 'orders-0' });
+        await producer.initTransactions();
+      }
+      ${body}
+    }`,
+};
+
+const countsFor = (afterBegin: string, beforeBegin = ''): number[] =>
+  Object.values(PRODUCERS).map((program) =>
+    reportCount(RULE, program(`${beforeBegin} await producer.beginTransaction(); ${afterBegin}`)),
+  );
+
+it.each([
+  ['an early return', `if (!input) return; ${SEND} ${COMMIT}`],
+  ['a commit that depends on a test', `${SEND} if (input.isLast) ${COMMIT}`],
+  ['a throw before the `try` that aborts', `if (!input) throw new Error('empty'); ${ABORTING}`],
+  ['a `parse()` before the `try` that aborts', `orderSchema.parse(input); ${ABORTING}`],
+])('reports %s, whoever holds the producer', (_, afterBegin) => {
+  expect(countsFor(afterBegin)).toEqual([1, 1, 1]);
+});
+
+it('reports an early return although a failed begin is aborted too', () => {
+  const body = `try { await producer.beginTransaction(); if (!input) return; ${SEND} }
+    catch (error) { await producer.abortTransaction(); throw error; } ${COMMIT}`;
+
+  expect(reportCount(RULE, PRODUCERS.received(body))).toBe(1);
+});
+
+it.each([
+  ['a function that only begins and sends', SEND],
+  ['an abort before the return', `if (!input) { await producer.abortTransaction(); return; } ${ABORTING}`],
+  ['errors that are all left to the caller', `if (!input) throw new Error('empty'); ${SEND} ${COMMIT}`],
+  [
+    'unknown errors that are left to the caller',
+    `await store.lock(input);
+    try { ${SEND} } catch (error) {
+      if (error.name === 'TransactionAbortableException') await producer.abortTransaction();
+      throw error;
+    }
+    ${COMMIT}`,
+  ],
+  [
+    "a wrapper's clean-up",
+    `try { if (!input) return; ${SEND} ${COMMIT} } finally { await producer.destroy(); }`,
+  ],
+  ['a producer that is returned', `if (input.isDeferred) return producer; ${COMMIT}`],
+])('accepts %s', (_, afterBegin) => {
+  expect(countsFor(afterBegin)).toEqual([0, 0, 0]);
+});
+
+it('accepts a transaction that spans several calls', () => {
+  expect(countsFor(`${SEND} if (input.isLast) ${COMMIT}`, 'if (input.isFirst)')).toEqual([0, 0, 0]);
+});
+
+it('accepts a transaction that another method may commit', () => {
+  const code = `${PRODUCERS.exported(`await producer.beginTransaction(); ${SEND} if (input.isLast) ${COMMIT}`)}
+    export async function flush() { ${COMMIT} }`;
+
+  expect(reportCount(RULE, code)).toBe(0);
+});
