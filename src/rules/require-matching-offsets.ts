@@ -1,6 +1,7 @@
 /*
  * The checks behind this rule, in src/analysis:
  *
+ * - checks/offsets/counted-offset.ts
  * - checks/offsets/missing-offsets.ts
  * - checks/offsets/stale-offsets.ts
  * - checks/offsets/unfinished-batch.ts
@@ -15,7 +16,12 @@ const MESSAGE_IDS = {
   behind: 'behind',
   'early-exit': 'unfinished',
   watermark: 'watermark',
+  counted: 'counted',
+  'first-record': 'firstRecord',
 } as const;
+
+const SEND_NEXT_OFFSET =
+  'Send `String(BigInt(message.offset) + 1n)` as the offset, for the last record of this transaction.';
 
 export const requireMatchingOffsets = createRule({
   name: 'require-matching-offsets',
@@ -39,7 +45,17 @@ export const requireMatchingOffsets = createRule({
     behind: {
       problem:
         'These offsets were read from `uncommittedOffsets()` before the current record was resolved, so a restart duplicates its output.',
-      help: 'Send `String(BigInt(message.offset) + 1n)` as the offset, for the last record of this transaction.',
+      help: SEND_NEXT_OFFSET,
+    },
+    counted: {
+      problem:
+        "Offsets have gaps, so the batch's first offset plus a count can fall short, and a restart then duplicates output.",
+      help: SEND_NEXT_OFFSET,
+    },
+    firstRecord: {
+      problem:
+        'This offset covers only the start of the batch, so a restart duplicates the output of its other records.',
+      help: SEND_NEXT_OFFSET,
     },
     watermark: {
       problem:

@@ -10,42 +10,16 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(message.offset) + 1n)));
  */
 import { profileOf, typeOf } from '../../../clients/index.js';
-import type { State } from '../../domain/state.js';
-import {
-  fieldNameOf,
-  nameIn,
-  ownersOf,
-  shapeOf,
-  untyped,
-  type Term,
-  type Value,
-} from '../../domain/values.js';
+import { fieldNameOf, shapeOf, type Term, type Value } from '../../domain/values.js';
 import { isPolledBatch } from '../../engine/calls/polled-consumers.js';
 import type { Interpreter } from '../../engine/interpreter.js';
-import type { Location } from '../../ir/instructions.js';
-import { classNameOf } from '../../kafka/errors/evaluation.js';
 import { about, type Check } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
-
-const TO_NUMBER: ReadonlySet<string> = new Set(['Number', 'BigInt', 'parseInt', 'unary+', 'Math.max']);
-
-/** Whether a term changes the representation of an offset, or selects one, and keeps its value. */
-function isConversion({ op, name }: Term): boolean {
-  if (op === 'typed') return true;
-  const isOperation = op === 'built-in' || op === 'method' || op === 'operator';
-  return isOperation && (TO_NUMBER.has(name) || name === 'String' || name === 'toString');
-}
+import { isConversion, keepsValue, positionsIn, TO_NUMBER } from './sent-offsets.js';
 
 /** Whether a term reads one item of a list: in a loop, as `list[index]` or as `list[0]`. */
 const isListItem = (term: Term): boolean =>
   term.op === 'element' || term.op === 'index' || /^\d/.test(fieldNameOf(term) ?? '');
-
-/** Whether a term keeps the value of an operand, as `` `${offset}` `` and `Number(offset)` do. */
-function keepsValue(term: Term): boolean {
-  if (term.op === 'template') return term.args.length === 1;
-  // A `data` term is named by its object's keys, so an empty name means a list, as in `[offset]`.
-  return isConversion(term) || nameIn(term, 'data') === '';
-}
 
 const isEmptyText = (value: Value): boolean => value.kind === 'constant' && value.value === '';
 
@@ -132,29 +106,6 @@ class ConsumedRecords {
     }
     return (isConversion(value) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg));
   }
-}
-
-/** The first argument of Java's `new OffsetAndMetadata(offset)`, if the class is unknown code. */
-function offsetGivenTo(value: Value): Value | undefined {
-  // A new object is a term with a site, around the call itself.
-  const [, construction, constructor] = ownersOf(untyped(value));
-  if (construction?.kind !== 'term' || construction.op !== 'new') return undefined;
-  return classNameOf(constructor)?.endsWith('OffsetAndMetadata') ? construction.args[1] : undefined;
-}
-
-/** The `offset` fields of the objects in an argument, and the unknown values in it. */
-function positionsIn(
-  state: State,
-  value: Value,
-  depth = 5,
-): { value: Value; at?: Location | undefined; isOffsetField: boolean }[] {
-  const wrapped = offsetGivenTo(value);
-  if (wrapped) return [{ value: wrapped, isOffsetField: true }];
-  const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
-  if (!object) return [{ value, isOffsetField: false }];
-  const offset = object.fields.get('offset');
-  if (offset) return [{ value: offset, at: object.written?.get('offset'), isOffsetField: true }];
-  return [...object.fields.values(), ...object.items].flatMap((part) => positionsIn(state, part, depth - 1));
 }
 
 export const rawOffset: Check = ({ interpreter, report }) => ({

@@ -31,18 +31,26 @@ export const isHighWatermark = (value: Value): boolean => isBatch(objectWithFiel
 export const isUncommittedOffsets = (value: Value): boolean =>
   isBatchPayload(shapeOf(objectWithField(value, 'uncommittedOffsets')));
 
-/** Whether the arguments of a call hold a value that passes a test, or that is computed from one. */
-export function derivesFrom(
+/** The values that the arguments of a call hold, and those that they are computed from. */
+export const sourcesIn = (
   interpreter: Interpreter,
-  { state, args }: Invocation,
-  test: (source: Value) => boolean,
-): boolean {
-  const sources = reachableFrom(reachable(interpreter.values, state, args, 'local'), (source) => [
+  { state, args }: Pick<Invocation, 'state' | 'args'>,
+): Value[] => [
+  ...reachableFrom(reachable(interpreter.values, state, args, 'local'), (source) => [
     ...(source.kind === 'term' ? source.args : []),
     interpreter.awaited.get(source) ?? source,
-  ]);
-  return [...sources].some(test);
-}
+  ]),
+];
+
+/** Whether the arguments of a call hold a value that passes a test, or that is computed from one. */
+export const derivesFrom = (
+  interpreter: Interpreter,
+  call: Pick<Invocation, 'state' | 'args'>,
+  test: (source: Value) => boolean,
+): boolean => sourcesIn(interpreter, call).some(test);
+
+/** Whether a value is `batch.firstOffset`. */
+export const isStartOfBatch = (value: Value): boolean => isBatch(objectWithField(value, 'firstOffset'));
 
 /** Whether a value is `batch.lastOffset`. */
 export const isEndOfBatch = (value: Value): boolean => isBatch(objectWithField(value, 'lastOffset'));
