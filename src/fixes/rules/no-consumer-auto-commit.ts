@@ -48,8 +48,12 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
   const setIn = (object: TSESTree.ObjectExpression, key: string): Candidate<'switchOff'>[] => {
     const setting = switchedOff(key);
     const given = propertyNamed(object, key);
-    const switchOff = ({ shorthand, range, value }: TSESTree.Property): Edit =>
-      shorthand ? replaced(range, setting) : replaced(value.range, 'false');
+    // Settings that are written as strings, as Java's are, may have a type that allows nothing else.
+    const switchOff = ({ shorthand, range, value }: TSESTree.Property): Edit => {
+      if (shorthand) return replaced(range, setting);
+      const isString = value.type === T.Literal && value.value === 'true';
+      return replaced(value.range, isString ? value.raw.replace('true', 'false') : 'false');
+    };
     const change = given ? [switchOff(given)] : appendedProperty(sourceCode, object, setting);
     return [{ change, messageId: 'switchOff', data: { setting }, applicability: NEEDS_ALL_OFFSETS }];
   };
