@@ -10,9 +10,13 @@
  *   await consumer.run({ eachMessage: transactWithOffsets, autoCommit: false });
  */
 import { profileOf, type ClientId } from '../../../clients/index.js';
+import { addTo } from '../../../support/multimap.js';
 import { reachable } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
+import { consumerPolledBy } from '../../engine/calls/polled-consumers.js';
+import { sourceValueOf } from '../../engine/calls/reached-code.js';
+import { sourcesIn } from '../../kafka/consumers/batches.js';
 import { autoCommitIn } from '../../kafka/consumers/consumers.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { firstSetting, settingIn } from '../../kafka/settings-reader.js';
@@ -55,6 +59,8 @@ export const autoCommit: Check = ({ interpreter, report }) => {
   const offsetCalls = new Map<Value, Site>();
   /** The consumer of each handler, such as `eachMessage`, if that consumer's creation was not seen. */
   const consumersByHandler = new Map<Value | undefined, Value>();
+  /** The consumers with the Java client's API that each entry point polls. */
+  const polledByEntry = new Map<Site, Set<Value>>();
 
   /** Applies the options of the method that starts a consumer, such as `run()`. */
   function noteStart({ client, name, receiver, invocation: { state, site, args } }: ClientCall): void {
@@ -91,6 +97,13 @@ export const autoCommit: Check = ({ interpreter, report }) => {
     for (const value of reachable(interpreter.values, state, data, 'data')) {
       if (consumers.has(value)) offsetCalls.set(value, site);
     }
+
+    // Java's consumer is not passed itself. If the code polls two, it is not known whose offsets these are.
+    const [polled, other] = polledByEntry.get(entrySiteOf(site)) ?? [];
+    if (!polled || other) return;
+    for (const value of sourcesIn(interpreter, { state, args: [sourceValueOf(interpreter, polled)] })) {
+      if (consumers.has(value)) offsetCalls.set(value, site);
+    }
   }
 
   return {
@@ -120,6 +133,10 @@ export const autoCommit: Check = ({ interpreter, report }) => {
       if (mayStoreNothing) consumer.isExempt = true;
       // If a method that starts the consumer has the setting, as `run()` does, its options decide instead.
       if (method === undefined) applySetting(consumer, setting, place);
+    },
+    calledUnknown(callee, call) {
+      const polled = consumerPolledBy(callee, call);
+      if (polled) addTo(polledByEntry, entrySiteOf(call.site), polled);
     },
     called(call) {
       noteStart(call);

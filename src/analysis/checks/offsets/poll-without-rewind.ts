@@ -139,7 +139,9 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
     retained(state, value, target, site) {
       if (polls.size === 0) return;
       batches.noteElement(state, value, target, site);
-      if (!isCount(value) || state.get(target)?.keys) notePossibleRemedy(state);
+      // The project's own consumer may rewind with a number: `this.position = this.committed`.
+      const isOnConsumer = isConsumer(interpreter, target);
+      if (!isCount(value) || state.get(target)?.keys || isOnConsumer) notePossibleRemedy(state);
     },
     finish() {
       for (const { origin, abort, loop } of suspects) {

@@ -248,6 +248,8 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
     const begin = begins.get(producer);
     const reviews = transactionalReviewsOf(producer, created);
     for (const { detail, at, quoted = {} } of reviews[0]?.problems ?? []) {
+      // A wrapper may add settings or have other names for them, but it cannot make a random id stable.
+      if (detail !== 'random-id' && isUnidentified(client)) continue;
       // In a test file, a new id for each run is intended.
       if (detail === 'random-id' && hasTestName(site.at.file)) continue;
       if (detail === 'fenced-on-restart' && initialisedWithOptions.has(producer)) continue;
@@ -273,7 +275,6 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
 
   return {
     created(creation) {
-      if (isUnidentified(creation.client)) return; // a wrapper may add settings, or have other names for them
       const entry = createdProducers.get(creation.created) ?? {
         creation,
         facts: creation.state.facts,

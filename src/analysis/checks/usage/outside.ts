@@ -11,7 +11,10 @@
  *   await tx.send(record);
  *   await tx.commit();
  */
+import { profileOf } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
+import { fieldNameOf } from '../../domain/values.js';
+import { isConsumer } from '../../engine/calls/polled-consumers.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { about, type Check, type CheckReport } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
@@ -24,7 +27,7 @@ function bypassOf({ method }: ClientCall): DetailOf<'outside'> | undefined {
   return method.role === 'consumer-commit' ? 'consumer' : undefined;
 }
 
-export const outside: Check = ({ report }) => {
+export const outside: Check = ({ interpreter, report }) => {
   const transactions = new Transactions();
   const found = new Map<Site, CheckReport & { readonly related: Site }>();
   return {
@@ -45,6 +48,16 @@ export const outside: Check = ({ report }) => {
         if (isSend && owner !== producer) continue;
         const call = about({ client, operation: isSend ? 'send' : 'sendOffsets', site });
         found.set(site, { ...call, kind: 'outside', detail, offender: site, related: begin });
+      }
+    },
+    calledUnknown(callee, { state, site, receiver }) {
+      // A database's connection may have a `commitAsync()` too, so the receiver must have been polled.
+      if (state.errors.length > 0 || !isConsumer(interpreter, receiver)) return;
+      for (const { client, phase, isClosed, isEscaped, begin } of state.sessions) {
+        if (phase !== 'open' || isClosed || isEscaped || !begin) continue;
+        if (!profileOf(client).consumer?.commitMethods?.includes(fieldNameOf(callee) ?? '')) continue;
+        const call = about({ client, operation: 'sendOffsets', site });
+        found.set(site, { ...call, kind: 'outside', detail: 'consumer', offender: site, related: begin });
       }
     },
     finish() {
