@@ -59,7 +59,7 @@ const isOpen = (state: State, session: Session): boolean =>
 interface OpenOnProducer {
   readonly report: CheckReport;
   readonly producer: Value;
-  readonly error: ErrorRecord | undefined;
+  readonly state: State;
   /** The path has stored the producer where other code can read it. */
   readonly isStored: boolean;
 }
@@ -113,13 +113,13 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
 
     const found = { ...described, endsScript: entry.kind === 'module' };
     const { producer, handle } = session;
-    if (handle === producer) onProducers.push({ report: found, producer, error, isStored });
+    if (handle === producer) onProducers.push({ report: found, producer, state: state.fork(), isStored });
     else if (!isStored) reports.push(found);
   }
 
   /** Whether other files can reach the producer, or another function of this file may end its transaction. */
-  function mayBeEndedElsewhere({ report: found, producer, error, isStored }: OpenOnProducer): boolean {
-    if (owned.isOwned(found.call, producer, error)) return false;
+  function mayBeEndedElsewhere({ report: found, producer, state, isStored }: OpenOnProducer): boolean {
+    if (owned.isOwned(found.call, producer, state)) return false;
     if (isStored) return true;
     // A wrapper may have other methods that end a transaction, as in `finally { await producer.destroy(); }`.
     if (isCreatedJavaProducer(producer)) return true;
@@ -130,7 +130,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     if (elsewhere?.has('close') && !withHandle.has(found.call)) return true;
     if (elsewhere?.has('abort')) return true; // as in a `rollBack()` method
     // A transaction that has failed needs an abort, so one on any path counts. Any other needs a commit.
-    return error ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
+    return state.errors.length > 0 ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
   }
 
   return {

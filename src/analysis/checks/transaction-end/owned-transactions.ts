@@ -6,7 +6,6 @@
  *   if (records.length === 0) return; // no caller expects an open transaction
  *   await producer.commitTransaction();
  */
-import type { ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { ownersOf, untyped, type Value } from '../../domain/values.js';
@@ -55,13 +54,16 @@ export class OwnedTransactions {
     }
   }
 
-  /** @param error - The error with which the path leaves the transaction open. */
-  isOwned(begin: Site, producer: Value, error: ErrorRecord | undefined): boolean {
+  /** @param exit - The state in which a path leaves the transaction open. */
+  isOwned(begin: Site, producer: Value, exit: State): boolean {
     if (!this.#committed.has(begin)) return false;
     if (this.#endedWithoutBegin.has(producer) || this.#endedByWrapper.has(begin)) return false;
+    if (exit.isOnSuccessPath) return true;
+
     // An error tells the caller to end the transaction, as in `publish(producer).catch(abort)`. But a caller
     // has no such handler if the function ends the transaction after every failed send.
     const endsAfterErrors = this.#abortedAfterSend.has(begin) && !this.#leftToCallers.has(begin);
-    return !error || (!error.table && endsAfterErrors);
+    const [error] = exit.errors;
+    return endsAfterErrors && error !== undefined && !error.table; // only the application's own
   }
 }
