@@ -23,7 +23,7 @@ export class OwnedTransactions {
   readonly #leftToCallers = new Set<Site>();
   /** The transactions that a wrapper's method may end, as in `finally { await producer.destroy(); }`. */
   readonly #endedByWrapper = new Set<Site>();
-  /** The producers whose transactions span calls, as with `if (!isOpen) begin()` or a `flush()` that commits. */
+  /** The producers whose transactions span calls, as with a `flush()` that only commits. */
   readonly #endedWithoutBegin = new Set<Value>();
 
   noteOperation({ operation, state, session: { begin }, producer }: OperationEvent): void {
