@@ -11,7 +11,7 @@ import { isActive } from '../../domain/sessions.js';
 import type { Outcome } from '../../domain/state.js';
 import { libraryNameOf, type Value } from '../../domain/values.js';
 import type { Call } from '../../ir/instructions.js';
-import { allInstructionsOf, calleeNameOf } from '../../ir/uses.js';
+import { calleeNameOf } from '../../ir/uses.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
 import { functionsIn, sourceValueOf } from './reached-code.js';
 
@@ -41,7 +41,8 @@ export function failuresOfHelper(interpreter: Interpreter, callee: Value, call: 
   if (call.isNew || !interpreter.isLazy(callee) || !isInHealthyTransaction(interpreter, call)) return [];
   const helper = sourceValueOf(interpreter, callee);
   const mayThrow = functionsIn(helper)
-    .flatMap(allInstructionsOf)
+    .flatMap(({ blocks }) => blocks.filter(({ handler }) => !handler)) // it may catch its own error
+    .flatMap(({ instructions, terminator }) => [...instructions, terminator])
     .some((code) => code.op === 'throw' || (code.op === 'call' && isParse(code)));
   if (!mayThrow) return [];
 
