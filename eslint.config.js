@@ -45,6 +45,12 @@ zones.push({
 });
 
 zones.push({
+  target: 'src/analysis/engine',
+  from: inSrc(['clients', 'taxonomy']),
+  message: 'The engine knows no client. Ask `interpreter.host`.',
+});
+
+zones.push({
   target: 'src/fixes',
   from: 'src/analysis/name-guesses',
   except: ['senders.ts'],

@@ -30,6 +30,8 @@ export const noUnguardedAbort = createRule({
     throwBoth: 'If the abort fails, throw both errors in an AggregateError.{{remaining}}',
   },
   kinds: ['unguarded-abort'],
-  message: ({ client }) => ({ messageId: profileOf(client).isJavaPort ? 'unguardedJava' : 'unguarded' }),
+  message: ({ client }) => ({
+    messageId: profileOf(client).behaviour.followsKipHandling ? 'unguardedJava' : 'unguarded',
+  }),
   candidates: guardedAbort,
 });

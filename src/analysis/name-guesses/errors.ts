@@ -98,3 +98,7 @@ export const TYPE_LIKE = /KAFKA|BROKER|PRODUCER|TRANSACTION|TXN|FENC|EPOCH|COORD
 
 /** A caller whose text has such a word may test a Kafka error, and is never skipped. */
 export const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;
+
+/** The class that `KafkaTimeoutError.isError(error)` tests for. */
+export const errorClassTestedBy = (path: readonly string[]): string | undefined =>
+  /(Kafka\w*Error)\.isError$/.exec(path.join('.'))?.[1];

@@ -35,7 +35,7 @@ const agreesWith = (recipe: RecipeName, remedies: readonly Remedy[]): boolean =>
 
 /** The consumer recipe for the Java client's API is KIP-1050's own loop, which suits any report in one. */
 const isInPollLoop = (finding: Finding): boolean =>
-  servesConsumer(finding) && profileOf(finding.client).isJavaPort === true;
+  servesConsumer(finding) && profileOf(finding.client).consumer?.isPolled === true;
 
 /** These recipes queue their calls, so each tick of a timer would queue the same unsent rows again. */
 const isQueueing = (recipe: RecipeName | undefined): boolean => recipe === 'publisher' || recipe === 'retry';

@@ -21,7 +21,8 @@ function freeNameAt(source: Source, place: TSESTree.Node): string | undefined {
  * Whether a failed abort may be only logged. With the Java client's API, a caller that got only the original,
  * abortable error would keep a producer that no longer works.
  */
-export const mayLogAbortError = ({ finding }: FixContext): boolean => !profileOf(finding.client).isJavaPort;
+export const mayLogAbortError = ({ finding }: FixContext): boolean =>
+  !profileOf(finding.client).behaviour.followsKipHandling;
 
 /** The name of the error that the `catch` around a place has caught, unless another name hides it there. */
 function caughtErrorAt(source: Source, place: TSESTree.Node): string | undefined {

@@ -42,7 +42,7 @@ function mayThrowOtherErrors(context: FixContext): boolean {
   const receivers = calls.flatMap((call) => calledMethod(call)?.receiver ?? []);
   if (receivers.some((receiver) => isLentOrPatched(context, receiver))) return true;
   // With the Java client's API, the creation need not be seen: a fix relies on the error's name instead.
-  if (profileOf(finding.client).isJavaPort) return false;
+  if (profileOf(finding.client).hasAssumedErrors) return false;
 
   const objects = calls.flatMap((call) => clientObjectOf(sourceCode, call) ?? []);
   return objects.length === 0 || !objects.every((object) => isUntouched(context, object));

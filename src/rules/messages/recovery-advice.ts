@@ -44,13 +44,13 @@ export const servesConsumer = ({ isInConsumer, startsConsumer }: Situation): boo
 export function keepsProducerAfterAbort(situation: Situation): boolean {
   const { client, hasProducerPerCall, producerOwner } = situation;
   const isSharedProducer = !servesConsumer(situation) && !hasProducerPerCall && producerOwner === undefined;
-  return isSharedProducer && profileOf(client).isJavaPort === true;
+  return isSharedProducer && profileOf(client).behaviour.followsKipHandling === true;
 }
 
 /** An overlapping call fails to begin, and its handler would then close the producer under the first call. */
 function noOverlapAdvice({ client, timerOverlap, hasUnreportedOverlap }: Situation): Advice | undefined {
   // With the Java client's API, that is left to `no-concurrent-transactions`.
-  if (profileOf(client).isJavaPort) return undefined;
+  if (profileOf(client).behaviour.neverQueuesBegins) return undefined;
   // With only a queue, each tick of a timer would read the same unsent rows and queue them again.
   if (timerOverlap) {
     const needsQueueToo = hasUnreportedOverlap && timerOverlap !== 'ticks';

@@ -64,7 +64,7 @@ const isPassedOnAnyway = ({ error, recipient }: AbortCause): boolean =>
  *   throw error;
  */
 function needsOnlyAbort({ table }: ErrorRecord, { mask }: ErrorOrigin): boolean {
-  if (!table || !profileOf(table.client).isJavaPort) return false;
+  if (!table || !profileOf(table.client).behaviour.followsKipHandling) return false;
   const others = [...rowsIn(table, without(mask, maskOf(table, 'producer-abortable')))];
   return others.every((row) => isTimeout(row) && table.operation === 'send');
 }

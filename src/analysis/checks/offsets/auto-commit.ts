@@ -14,7 +14,7 @@ import { addTo } from '../../../support/multimap.js';
 import { reachable } from '../../domain/reachability.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { Value } from '../../domain/values.js';
-import { consumerPolledBy } from '../../engine/calls/polled-consumers.js';
+import { consumerPolledBy } from '../../kafka/consumers/polled-consumers.js';
 import { sourceValueOf } from '../../engine/calls/reached-code.js';
 import { sourcesIn } from '../../kafka/consumers/batches.js';
 import { autoCommitIn } from '../../kafka/consumers/consumers.js';

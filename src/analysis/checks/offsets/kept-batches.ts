@@ -9,7 +9,7 @@
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { Flag, hasFlag, type Value } from '../../domain/values.js';
-import { isPolledBatch } from '../../engine/calls/polled-consumers.js';
+import { isPolledBatch } from '../../kafka/consumers/polled-consumers.js';
 import { sourceValueOf } from '../../engine/calls/reached-code.js';
 import { hasWrites } from '../../engine/calls/skipped-effects.js';
 import type { Interpreter, Invocation, Position } from '../../engine/interpreter.js';

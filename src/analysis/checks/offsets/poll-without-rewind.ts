@@ -23,7 +23,7 @@ import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { isSubset } from '../../domain/variants.js';
-import { consumerPolledBy, isConsumer } from '../../engine/calls/polled-consumers.js';
+import { consumerPolledBy, isConsumer } from '../../kafka/consumers/polled-consumers.js';
 import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
 import type { Interpreter, Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
@@ -114,7 +114,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
   return {
     operation(event) {
       const { state, operation, payload, site, session, client } = event;
-      if (polls.size === 0 || operation === 'abort' || !profileOf(client).isJavaPort) return;
+      if (polls.size === 0 || operation === 'abort' || !profileOf(client).consumer?.isPolled) return;
       if (operation === 'sendOffsets' && session.begin) offsets.set(session.begin, event);
       if (operation === 'send' && payload) batches.noteSend(state, payload, site);
       notePossibleRemedy(state);

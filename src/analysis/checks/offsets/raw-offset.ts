@@ -11,7 +11,7 @@
  */
 import { profileOf, typeOf } from '../../../clients/index.js';
 import { fieldNameOf, shapeOf, type Term, type Value } from '../../domain/values.js';
-import { isPolledBatch } from '../../engine/calls/polled-consumers.js';
+import { isPolledBatch } from '../../kafka/consumers/polled-consumers.js';
 import type { Interpreter } from '../../engine/interpreter.js';
 import { about, type Check } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';

@@ -47,7 +47,7 @@ function wouldSeeRepair({ interpreter, producer, client }: OperationEvent, error
   if (creationSiteOf(producer)) return true;
   const isSameCall = interpreter.previous === undefined; // `previous` is set only during a second call
   const isOnlyClosed = isOnProducer(error, producer) && !has(error, Status.Replaced);
-  return profileOf(client).isJavaPort === true && isSameCall && isOnlyClosed;
+  return profileOf(client).behaviour.reopensByOwnMethod === true && isSameCall && isOnlyClosed;
 }
 
 /**

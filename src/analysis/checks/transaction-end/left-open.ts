@@ -19,7 +19,7 @@ import { reachable } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { creationSiteOf, isCreatedJavaProducer, type Value } from '../../domain/values.js';
+import { creationSiteOf, isInferredCreation, type Value } from '../../domain/values.js';
 import { maskOf, without } from '../../domain/variants.js';
 import type { Exit } from '../../engine/interpreter.js';
 import { about, ALL_VARIANTS, certainOrigins, type Check, type CheckReport } from '../check.js';
@@ -122,7 +122,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     if (owned.isOwned(found.call, producer, state)) return false;
     if (isStored) return true;
     // A wrapper may have other methods that end a transaction, as in `finally { await producer.destroy(); }`.
-    if (isCreatedJavaProducer(producer)) return true;
+    if (isInferredCreation(producer)) return true;
     const isCreatedHere = creationSiteOf(producer)?.at.file === interpreter.project.linted.file;
     if (!isCreatedHere || isExportedOrReturned(interpreter, producer)) return true;
 

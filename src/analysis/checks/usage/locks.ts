@@ -23,7 +23,7 @@ import type { TermOperator } from '../../domain/term-operators.js';
 import {
   Flag,
   hasFlag,
-  isCreatedJavaProducer,
+  isInferredCreation,
   libraryNameOf,
   nameIn,
   ownersOf,
@@ -61,7 +61,7 @@ const NON_PROMISE_OPERATORS: ReadonlySet<TermOperator> = new Set([
 
 /** Whether awaiting a value may wait for a lock. */
 function isUnknownWait(state: State, value: Value): boolean {
-  if (isRequestBody(value) || isCreatedJavaProducer(value)) return false;
+  if (isRequestBody(value) || isInferredCreation(value)) return false;
   // An unknown promise may be a lock. A library's is left to `libraryLockOf`, which looks for the release.
   if (value.kind === 'term') {
     return (

@@ -14,7 +14,7 @@
 import { profileOf } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
 import { fieldNameOf } from '../../domain/values.js';
-import { isConsumer } from '../../engine/calls/polled-consumers.js';
+import { isConsumer } from '../../kafka/consumers/polled-consumers.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { about, type Check, type CheckReport } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';

@@ -1,13 +1,11 @@
 /* Unknown calls in an error handler that are judged by their names: they test, record or recover. */
 import { wordOf } from '../../domain/named-tests.js';
-import { errorAskedFor, looksLikeClassifier } from '../../name-guesses/errors.js';
+import { errorAskedFor, errorClassTestedBy, looksLikeClassifier } from '../../name-guesses/errors.js';
 import { loggingNamedBy } from '../../name-guesses/logging.js';
 import { recoveryNamedBy } from '../../name-guesses/recovery.js';
 import { isErrorPath, isCallable, constantTextOf, type Term, type Value } from '../../domain/values.js';
 import { isOnRequest } from '../entry-points/invoke.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
-
-const STATIC_ERROR_TEST = /(Kafka\w*Error)\.isError$/;
 
 /** The result of a call such as `isAbortable(error)`, which only tests the error and does not surface it. */
 export function verdictOf(
@@ -19,9 +17,7 @@ export function verdictOf(
   // Without arguments, the receiver is tested, as in `error.isAbortable()`.
   const [error = call.receiver, errorKind] = call.args;
   // `KafkaTimeoutError.isError(error)` and `errorIs(error, Abortable)` ask what `isAbortable(error)` does.
-  const askedKind = errorKind
-    ? errorAskedFor(path, wordOf(errorKind))
-    : STATIC_ERROR_TEST.exec(path.join('.'))?.[1];
+  const askedKind = errorKind ? errorAskedFor(path, wordOf(errorKind)) : errorClassTestedBy(path);
   const name = askedKind ? `is${askedKind}` : (path.at(-1) ?? '');
   const isClassifier = askedKind !== undefined || (!errorKind && looksLikeClassifier(name));
   if (!isErrorPath(error) || call.code?.isDiscarded || !isClassifier) return undefined;

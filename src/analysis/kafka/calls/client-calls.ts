@@ -67,7 +67,7 @@ export class ClientCalls {
       return this.creations.hasId(producer) === true && isMeantAsTransactional(this.interpreter, event);
     }
 
-    const { behaviour, isJavaPort } = profileOf(client);
+    const { behaviour, transactional } = profileOf(client);
     // With a transaction handle, `producer.send()` was decided above, so a send is `transaction.send()`.
     if (behaviour.operationsOn === 'handle') return method.operation === 'send';
     // `producer.initTransactions()`
@@ -75,7 +75,7 @@ export class ClientCalls {
 
     const hasRunTransaction = (state.sessionOf(producer)?.phase ?? 'unknown') !== 'unknown';
     const isTypedAsTransaction = receiver.shape?.is === 'client' && receiver.shape.isInTransaction;
-    if (hasRunTransaction || isTypedAsTransaction || isJavaPort) return true;
+    if (hasRunTransaction || isTypedAsTransaction || transactional.isAlways) return true;
 
     const hasId = this.creations.hasId(producer);
     if (hasId !== undefined) return hasId; // the settings show whether it has a transactional id
@@ -123,7 +123,11 @@ export class ClientCalls {
     const { invocation } = event;
     const { state, site } = invocation;
     const last = invocation.args.at(-1);
-    if (operation === 'send' && profileOf(event.client).isJavaPort && last?.kind === 'closure') {
+    if (
+      operation === 'send' &&
+      profileOf(event.client).behaviour.sendTakesCallback &&
+      last?.kind === 'closure'
+    ) {
       const sent = this.operations.run(event, 'send', 'callback');
       return completeJavaSend(interpreter, last, invocation, sent.outcomes);
     }

@@ -30,7 +30,7 @@ function mayBeCallback(last: Value, method: ClientCall['method'], argumentCount:
 export function callbackOf({ client, method, invocation: { args } }: ClientCall): Value | undefined {
   const last = args.at(-1);
   // A port of the Java API may take callbacks, as in `producer.commitTransaction(done);`.
-  if (profileOf(client).isJavaPort && method.operation !== 'send') {
+  if (profileOf(client).behaviour.hasAnyCallStyle && method.operation !== 'send') {
     return isCallable(last) || looksLikeCallback(pathOfTerm(last).join()) ? last : undefined;
   }
   if (method.style === 'sync' || method.style === 'promise' || !last) return undefined;
@@ -44,8 +44,8 @@ export function styleOf(interpreter: Interpreter, event: ClientCall): CallStyle 
     method,
     invocation: { code },
   } = event;
-  if (profileOf(client).isJavaPort && callbackOf(event)) return 'callback';
-  if (profileOf(client).isJavaPort && code?.isDiscarded && !code.isAwaited) {
+  if (profileOf(client).behaviour.hasAnyCallStyle && callbackOf(event)) return 'callback';
+  if (profileOf(client).behaviour.hasAnyCallStyle && code?.isDiscarded && !code.isAwaited) {
     return isBlocking(interpreter, event) ? 'sync' : 'promise';
   }
   if (method.style !== 'either') return method.style;
@@ -57,7 +57,8 @@ export function styleOf(interpreter: Interpreter, event: ClientCall): CallStyle 
  * there, so that the consequences are not reported too.
  */
 export function hasIgnoredCallback({ client, method, invocation: { args } }: ClientCall): boolean {
-  if (method.style === 'promise' && args.some(isCallable) && !profileOf(client).isJavaPort) return true;
+  if (method.style === 'promise' && args.some(isCallable) && !profileOf(client).behaviour.hasAnyCallStyle)
+    return true;
   // The callback stands where the client expects options.
   return method.takes?.[0]?.is === 'options' && isCallable(args[0]);
 }

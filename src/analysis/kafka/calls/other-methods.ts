@@ -4,6 +4,7 @@ import { breaksOnFailedEnd } from '../../../clients/derived-facts.js';
 import { has, Status } from '../../domain/errors.js';
 import { isActive, type Session } from '../../domain/sessions.js';
 import { returning, type Outcome } from '../../domain/state.js';
+import { stops } from '../../domain/stopping-methods.js';
 import type { Shape, Value } from '../../domain/values.js';
 import { invalidate, caughtErrors, mark } from '../../engine/errors/error-flow.js';
 import type { Interpreter } from '../../engine/interpreter.js';
@@ -23,9 +24,6 @@ import {
 } from './listeners.js';
 import { completeByCallback, resultOf } from './completion.js';
 import type { Operations } from '../operations.js';
-
-/** The methods with which a consumer is told to deliver no more records. */
-const STOPPING: ReadonlySet<string> = new Set(['disconnect', 'close', 'stop', 'pause', 'unsubscribe']);
 
 export class OtherMethods {
   constructor(
@@ -100,7 +98,7 @@ export class OtherMethods {
 
     const isConsumer = kindOf(receiver) === 'consumer' || method.role === 'pause';
     // Stopping a consumer that an error handler has just created leaves the original one running.
-    if (isConsumer && STOPPING.has(name) && !isMadeByHandler(state, receiver.site)) {
+    if (isConsumer && stops(name, 'consumer') && !isMadeByHandler(state, receiver.site)) {
       if (name === 'pause') markPaused(interpreter, event.invocation);
       else markStopped(interpreter, event.invocation, state.errors.length > 0); // `isDueToFailure`
     }

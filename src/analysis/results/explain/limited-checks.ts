@@ -12,10 +12,10 @@ const NEEDING_CONSUMER: readonly FindingKind[] = ['auto-commit', 'missing-rewind
 
 /** Whether a check does less for a client that was recognised only by its methods. */
 function isLimitedByInference(kind: FindingKind, client: ClientId): boolean {
-  const { isJavaPort, consumer, behaviour } = profileOf(client);
+  const { consumer, behaviour } = profileOf(client);
   switch (kind) {
     case 'concurrent':
-      return !isJavaPort; // Java's client refuses a second begin
+      return !behaviour.neverQueuesBegins;
     case 'invalid-producer':
       return true; // a wrapper may add settings
     case 'auto-commit':

@@ -14,7 +14,7 @@ import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
 import { rowsIn } from '../../domain/variants.js';
-import { consumerPolledBy } from '../../engine/calls/polled-consumers.js';
+import { consumerPolledBy } from '../../kafka/consumers/polled-consumers.js';
 import { errorsIn } from '../../engine/errors/error-flow.js';
 import type { Entry, Exit } from '../../engine/interpreter.js';
 import { isRedelivering } from '../../kafka/consumers/consumers.js';

@@ -21,4 +21,4 @@ const callsOnUnseenProducers = oncePer(({ operations }: Run): ReadonlySet<Locati
  * client's errors.
  */
 export const mayBeWrapped = (run: Run, { client, call }: CheckReport): boolean =>
-  !profileOf(client).isJavaPort && callsOnUnseenProducers(run).has(userSite(call).at);
+  !profileOf(client).hasAssumedErrors && callsOnUnseenProducers(run).has(userSite(call).at);

@@ -22,7 +22,7 @@ import { isArgument } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter, Invocation } from '../../../engine/interpreter.js';
 import { reactionsTo } from '../../../engine/errors/reactions.js';
 import { hasWrites } from '../../../engine/calls/skipped-effects.js';
-import { concernsOnlyConsumer } from '../../../engine/calls/polled-consumers.js';
+import { concernsOnlyConsumer } from '../../../kafka/consumers/polled-consumers.js';
 import { isRelevant } from '../../../engine/calls/relevant-calls.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { Observer } from '../../../kafka/events.js';

@@ -38,7 +38,7 @@ export function defectAt(event: OperationEvent, error: ErrorRecord): Defect | un
   if (producer !== error.producer) return missingStepOf(event);
   // With the Java client's API, unknown code may undo a close (`isEscaped`): a wrapper may open another
   // producer in the `connect()` that follows its `close()`.
-  if (profileOf(client).isJavaPort && session.isEscaped) return undefined;
+  if (profileOf(client).behaviour.reopensByOwnMethod && session.isEscaped) return undefined;
   if (has(error, Status.Replaced)) return 'stale';
   return has(error, Status.Reconnected) || !session.isClosed ? 'reconnected' : 'closed';
 }

@@ -21,7 +21,7 @@ import { libraryNameOf, nameIn, ownersOf, untyped, type Value } from '../../../d
 import { overlap } from '../../../domain/variants.js';
 import { pathOfTerm } from '../../../engine/calls/calls.js';
 import { writtenPath } from '../../../engine/calls/logger-calls.js';
-import { concernsOnlyConsumer } from '../../../engine/calls/polled-consumers.js';
+import { concernsOnlyConsumer } from '../../../kafka/consumers/polled-consumers.js';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
 import { isOnRequest } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter, Invocation } from '../../../engine/interpreter.js';

@@ -5,10 +5,11 @@
  */
 import { profileOf } from '../../../clients/index.js';
 import { newMark } from '../../domain/state.js';
+import { stops } from '../../domain/stopping-methods.js';
 import { fieldNameOf, nameIn, ownersOf, untyped, type Value } from '../../domain/values.js';
 import { looksLikeRewind } from '../../name-guesses/recovery.js';
-import type { Interpreter, Invocation } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import type { Interpreter, Invocation } from '../../engine/interpreter.js';
+import { runState } from '../../engine/run-state.js';
 
 const consumersOf = runState(() => new Set<Value>());
 
@@ -48,7 +49,9 @@ export function concernsOnlyConsumer(interpreter: Interpreter, callee: Value, ca
   // One object may do both jobs. `client.reconnect()` may then renew `client.producer`.
   return call.state.errors.some(
     ({ table, producer }) =>
-      table !== undefined && profileOf(table.client).isJavaPort && !ownersOf(producer).includes(consumer),
+      table !== undefined &&
+      profileOf(table.client).consumer?.isPolled &&
+      !ownersOf(producer).includes(consumer),
   );
 }
 
@@ -57,8 +60,6 @@ const stoppedConsumersOf = runState(() => new Set<Value>());
 
 /** This path has done so, and has not created that consumer again. */
 const CONSUMER_STOPPED = newMark();
-
-const STOPS_CONSUMER = /^(?:close|disconnect|stop|unsubscribe|wakeup)$/;
 
 /** Notes a call of unknown code, if it polls, stops or creates a consumer. */
 export function noteConsumerCall(interpreter: Interpreter, callee: Value, call: Invocation): void {
@@ -69,7 +70,7 @@ export function noteConsumerCall(interpreter: Interpreter, callee: Value, call: 
 
   const stopped = stoppedConsumersOf(interpreter);
   const isMadeHere = (source: Value): boolean => source.kind === 'term' && source.site === site;
-  if (STOPS_CONSUMER.test(fieldNameOf(callee) ?? '') && isConsumer(interpreter, receiver)) {
+  if (stops(fieldNameOf(callee) ?? '', 'polled-consumer') && isConsumer(interpreter, receiver)) {
     stopped.add(untyped(receiver));
     state.marks |= CONSUMER_STOPPED;
   } else if ([...stopped].some((consumer) => sourcesOf(interpreter, consumer).some(isMadeHere))) {
