@@ -11,7 +11,7 @@ import type { Observer, OperationEvent } from '../../kafka/events.js';
 import { compareInTransaction } from '../../kafka/records/record-comparison.js';
 import { relationOf } from '../../kafka/errors/error-relations.js';
 import { assumedBranchOf } from './never-true.js';
-import { soleError } from '../recovery/fates/recoveries.js';
+import { soleError } from '../queries/sole-error.js';
 
 export interface DeadBranch {
   /** The site of its condition. */

@@ -32,6 +32,7 @@ import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
 import { about, type Check } from '../check.js';
 import { isScalar, KeptBatches } from './kept-batches.js';
 import { abortedOrigins } from './rewinds.js';
+import { soleErrorOfAnyKind } from '../queries/sole-error.js';
 
 /** The path has polled since the error. */
 const POLLED = newStatus();
@@ -44,9 +45,6 @@ interface Suspect {
   readonly abort: Site;
   readonly loop: Site;
 }
-
-/** A path's only error. What follows a second one, such as a failed abort, says nothing about the first. */
-const onlyErrorOf = ({ errors }: State): ErrorRecord | undefined => (errors[1] ? undefined : errors[0]);
 
 function notePossibleRemedy(state: State): void {
   const beforePoll = errorsWhere(state, (error) => !has(error, POLLED));
@@ -96,7 +94,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
 
   function notePoll({ state, site }: Invocation): void {
     if (state.errors.length === 0) polls.add(site);
-    const error = onlyErrorOf(state);
+    const error = soleErrorOfAnyKind(state);
     if (error && !has(error, POLLED)) judgeFirstPoll(state, error, site);
     mark(state, ~0, POLLED);
   }
@@ -106,7 +104,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
     notePossibleRemedy(state);
 
     // The rewind may follow the next poll: `if (failures > 0) { await restore(); continue; }`.
-    const error = onlyErrorOf(state);
+    const error = soleErrorOfAnyKind(state);
     const isAfterPoll = error?.loop && has(error, POLLED) && isWithin(site, error.loop);
     if (isAfterPoll && !usualCalls.has(site)) noteRemedied(error);
   }
@@ -120,7 +118,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
       notePossibleRemedy(state);
 
       // Another transaction before the next poll repeats the batch, or sends a dead letter.
-      const error = onlyErrorOf(state);
+      const error = soleErrorOfAnyKind(state);
       if (operation === 'begin' && error && !has(error, POLLED)) noteRemedied(error);
     },
     calledUnknown(callee, call) {

@@ -6,14 +6,14 @@
  */
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { entrySiteOf } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
+import { acquisitionSiteOf, type Value } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import type { Observer } from '../../kafka/events.js';
 import { isOnProducer } from '../../kafka/errors/error-relations.js';
 import type { Fates } from './fates/fates.js';
 import { Pools } from './pools.js';
-import { soleError } from './fates/recoveries.js';
+import { soleError } from '../queries/sole-error.js';
 
 export interface Kept {
   readonly error: ErrorRecord;
@@ -28,7 +28,7 @@ const isKeptByHandler = (error: ErrorRecord): boolean =>
 
 /** Whether the exiting entry point has created an error's producer. Its next call may then create another. */
 function isCreatedInCall({ site }: Exit, { producer }: ErrorRecord): boolean {
-  const creation = producer.kind === 'term' ? producer.site : undefined;
+  const creation = acquisitionSiteOf(producer);
   return creation !== undefined && entrySiteOf(creation) === entrySiteOf(site);
 }
 

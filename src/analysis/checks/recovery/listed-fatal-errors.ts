@@ -15,7 +15,7 @@ import { isWithin, type Site } from '../../domain/sites.js';
 import type { Fact, State } from '../../domain/state.js';
 import { isSubset, overlap, without } from '../../domain/variants.js';
 import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
-import { soleError } from './fates/recoveries.js';
+import { soleError } from '../queries/sole-error.js';
 
 const [FATAL] = SKIPPED_RECOVERY.categories;
 

@@ -19,13 +19,14 @@ import { ALL_VARIANTS, certainOrigins, reportError, type CheckContext } from '..
 import type { SilenceReason } from '../silence-reason.js';
 import type { Fates } from './fates/fates.js';
 import { isKeptInCall } from './fates/fate.js';
-import { Recoveries, soleError, type Recovered, type Recovery } from './fates/recoveries.js';
+import { Recoveries, type Recovered, type Recovery } from './fates/recoveries.js';
 import { StoredTests } from './stored-tests.js';
 import { addTo } from '../../../support/multimap.js';
 import { BypassedHandlers } from './fates/bypassed-handlers.js';
 import { KeptErrors, type Kept } from './kept-errors.js';
 import { oncePer } from '../../../support/memoize.js';
 import type { Observer } from '../../kafka/events.js';
+import { soleError } from '../queries/sole-error.js';
 
 /** The doubts to ignore when asking which errors take a path: all but an undecided test of the error. */
 const TESTS_OF_STATE = ~DoubtReason.ErrorTest;

@@ -11,7 +11,8 @@ import type { Interpreter } from '../../../engine/interpreter.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import { unusableVariants } from '../../../kafka/errors/effects.js';
 import type { Observer } from '../../../kafka/events.js';
-import { isInTransaction, soleError } from './recoveries.js';
+import { isInTransaction } from './recoveries.js';
+import { soleError } from '../../queries/sole-error.js';
 
 export interface Bypass {
   /** The call whose promise is returned. */

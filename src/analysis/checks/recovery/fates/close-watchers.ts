@@ -10,6 +10,7 @@ import type { ErrorOrigin } from '../../../domain/errors.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import {
+  acquisitionSiteOf,
   fieldNameOf,
   Flag,
   hasFlag,
@@ -129,7 +130,7 @@ export class CloseWatchers {
     if (!isExportedOrReturned(this.interpreter, producer)) return this.#statusRead();
 
     // After `export { producer }`, any importer may test it. Point to its creation, or else the failed call.
-    const creation = producer.kind === 'term' ? producer.site : undefined;
+    const creation = acquisitionSiteOf(producer);
     return creation ?? origin.site;
   }
 }

@@ -11,7 +11,7 @@ import { addTo } from '../../../../support/multimap.js';
 import type { ErrorOrigin } from '../../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import type { Value } from '../../../domain/values.js';
+import { acquisitionSiteOf, type Value } from '../../../domain/values.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import type { Observer } from '../../../kafka/events.js';
 import { isBefore } from '../../queries/report-sites.js';
@@ -36,7 +36,7 @@ export class ReadinessFlags implements Observer {
   leftUnsetBy({ call, site: connect }: ErrorOrigin): Site | undefined {
     if (call?.table.operation !== 'init') return undefined;
     // Only an entry point that creates the producer itself can create another one on its next call.
-    const creation = call.producer.kind === 'term' ? call.producer.site : undefined;
+    const creation = acquisitionSiteOf(call.producer);
     if (!creation || entrySiteOf(creation) !== entrySiteOf(connect)) return undefined;
 
     return [...this.#onSuccessPath].find(

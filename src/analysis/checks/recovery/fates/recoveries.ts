@@ -24,6 +24,7 @@ import type { Observer } from '../../../kafka/events.js';
 import type { SilenceReason } from '../../silence-reason.js';
 import { eventsAfter, silenceReasonFor, recoveryOf } from './path-effects.js';
 import { isModelCode } from '../../../project/project.js';
+import { soleError } from '../../queries/sole-error.js';
 
 export interface Recovery {
   readonly handler: Site;
@@ -67,12 +68,6 @@ export interface Owner {
 /** Whether an error is that of a send, a commit or an abort. */
 export const isInTransaction = ({ table }: ErrorRecord): boolean =>
   table !== undefined && ['send', 'sendOffsets', 'commit', 'abort'].includes(table.operation);
-
-/** The error of a path on which one operation has failed, other than an abort, and nothing else has. */
-export function soleError({ errors }: State): ErrorRecord | undefined {
-  const error = errors.length === 1 ? errors[0] : undefined;
-  return error?.table && error.table.operation !== 'abort' ? error : undefined;
-}
 
 export class Recoveries {
   readonly byOperation = new Map<Site, Recovered>();
