@@ -148,6 +148,7 @@ export default defineConfig(
           `:matches(BinaryExpression, SwitchCase) > ${CLIENT_ID}`,
           `MemberExpression[property.name=/^(includes|some|find)$/] > .object ${CLIENT_ID}`,
           `CallExpression[callee.property.name=/^(includes|has)$/] > ${CLIENT_ID}`,
+          "Identifier[name='isJavaPort']",
         ].map((selector) => ({
           selector,
           message: "Ask the client's profile for the fact that matters here.",

@@ -14,6 +14,7 @@ const JAVA_API = 'kip-1050';
 const INSIDE_TRANSACTION: readonly Operation[] = ['send', 'sendOffsets', 'commit', 'abort'];
 
 function nameOf(client: ClientId, path: string): string {
+  // eslint-disable-next-line no-restricted-syntax -- this names the Java client's API
   if (profileOf(client).isJavaPort) return JAVA_API;
   return isUnidentified(client) ? UNKNOWN_CLIENT_ID : clientNameIn(path, client);
 }

@@ -39,7 +39,7 @@ export function retryOf(context: FixContext): Retry | undefined {
     node !== undefined &&
     calledMethod(node)?.name === 'send' &&
     directOperationsAt(context, node).has('send');
-  // The restart is written with the Java client's methods, for a resend in a handler or by a loop.
+  // eslint-disable-next-line no-restricted-syntax -- the restart is written with the Java client's methods
   if (!profileOf(client).isJavaPort || (detail !== 'handler' && detail !== 'loop')) return undefined;
   if (!isSend(send) || !isSend(resend)) return undefined;
 

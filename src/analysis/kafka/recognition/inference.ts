@@ -59,6 +59,10 @@ import {
 } from './named-errors.js';
 import { inputsOf } from '../records/records.js';
 
+const isJavaApi = (client: ClientId | undefined): boolean =>
+  // eslint-disable-next-line no-restricted-syntax -- this file recognises the Java client's API
+  client !== undefined && profileOf(client).isJavaPort === true;
+
 /** The shape that the receiver of each call is taken to have. */
 export type Assumptions = ReadonlyMap<Location, Shape>;
 
@@ -131,15 +135,13 @@ export class Inference {
   /** The shape of a receiver, if this run takes it for a producer with the Java client's API. */
   javaShapeOf(receiver: Term): Shape | undefined {
     const shape = this.#shapes.get(receiver);
-    return shape?.is === 'client' && profileOf(shape.client).isJavaPort ? shape : undefined;
+    return shape?.is === 'client' && isJavaApi(shape.client) ? shape : undefined;
   }
 
   /** The receivers that this run has found, or has taken, to be producers with the Java client's API. */
   get javaProducers(): Value[] {
-    const isJavaPort = (client: ClientId | undefined): boolean =>
-      client !== undefined && profileOf(client).isJavaPort === true;
-    const found = [...this.#usages].filter(([, usage]) => isJavaPort(clientOfProducer(usage)));
-    const taken = [...this.#shapes].filter(([, shape]) => shape.is === 'client' && isJavaPort(shape.client));
+    const found = [...this.#usages].filter(([, usage]) => isJavaApi(clientOfProducer(usage)));
+    const taken = [...this.#shapes].filter(([, shape]) => shape.is === 'client' && isJavaApi(shape.client));
     return [...found, ...taken].map(([receiver]) => receiver);
   }
 
@@ -331,7 +333,7 @@ export class Inference {
 
       const departsFromJava = usage.hasCallback === true || [...usage.methods].some(isRenamedAbort);
       const client = departsFromJava ? clientOfProducer(usage) : undefined;
-      if (client && profileOf(client).isJavaPort) return [...usage.calls];
+      if (isJavaApi(client)) return [...usage.calls];
       return isSuggestedByNames && !isKnown ? [...usage.calls, ...(owner?.calls ?? [])] : [];
     });
   }

@@ -151,11 +151,7 @@ function findExported(folder: string, subpath: string, scope: ResolutionScope): 
 }
 
 /** The paths that Node.js tries for a request to an installed package. */
-export function builtPathsOf(
-  folder: string,
-  subpath: string,
-  { mode }: Pick<ResolutionScope, 'mode'>,
-): string[] {
+function builtPathsOf(folder: string, subpath: string, { mode }: Pick<ResolutionScope, 'mode'>): string[] {
   const { exports, main } = manifestIn(folder) ?? {};
   const paths = exports
     ? mappedTargets(folder, 'exports', subpath, ['node', mode])

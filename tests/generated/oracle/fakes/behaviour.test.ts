@@ -124,6 +124,14 @@ const NOT_FAKED = [
   'needsConnect',
   // They have no serializers.
   'delaysSends',
+  // Only the Java client's API has these, and it has no fake here.
+  'followsKipHandling',
+  'hasAnyCallStyle',
+  'sendReturnsFuture',
+  'sendTakesCallback',
+  'reopensByOwnMethod',
+  'neverQueuesBegins',
+  'mayRecoverBeforeThrowing',
 ] as const;
 
 type FakedFlag = Exclude<keyof Behaviour, (typeof NOT_FAKED)[number]>;
