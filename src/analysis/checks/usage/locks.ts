@@ -35,6 +35,7 @@ import {
 import { hasWrites } from '../../engine/calls/skipped-effects.js';
 import type { Entry, Interpreter, Invocation } from '../../engine/interpreter.js';
 import { mayBeTested } from '../../ir/uses.js';
+import { isPolledBatch } from '../../kafka/consumers/polled-consumers.js';
 import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
 import { isRequestBody } from '../../models/request-bodies.js';
@@ -231,8 +232,8 @@ class Locks {
       this.#flags.noteStart(state, site);
     },
     awaited: (state, value, { site }) => {
-      const mayWait =
-        isUnknownWait(state, value) && !this.#isDatabaseStatement(value) && !isAfterOwnBegin(state, site);
+      const waitsForData = this.#isDatabaseStatement(value) || isPolledBatch(this.interpreter, value);
+      const mayWait = isUnknownWait(state, value) && !waitsForData && !isAfterOwnBegin(state, site);
       const isCached = this.#reassignedValues.has(value) || nameIn(untyped(value), 'shared') !== undefined;
       if (isCached || this.#isSetUpPromise(value)) {
         this.#noteFlag(state, site);

@@ -170,3 +170,17 @@ express().post('/', async (request) => {
 
   expect(rulesIn(program)).toEqual([RULE]);
 });
+
+it("takes the wait for a consumer's poll for no lock", () => {
+  const program = `import { KafkaProducer } from 'acme-kafka';
+const producer = new KafkaProducer({ 'transactional.id': 't' });
+async function publish(value) {
+  try {
+    ${CLIENTS["the Java client's API"].transact}
+  } catch { process.exit(1); }
+}
+async function relay(consumer) { while (true) await publish(await consumer.poll(1000)); }
+export const run = (consumer) => Promise.all([relay(consumer), publish('started')]);`;
+
+  expect(rulesIn(program)).toContain(RULE);
+});
