@@ -21,14 +21,8 @@ export const RESTARTS = {
   ownProducer: `editor: ${RESTART} this file implements a producer. Check that it has an \`abortTransaction()\` without arguments and can begin again after it, that each attempt sends the same record, and that no other code sends into this transaction.`,
   delayed: `editor: ${RESTART} the begin lacks \`await\`. Check that nothing changes the records or begins a transaction during the added \`await\`, and that no other code sends into this transaction or aborts it.`,
   otherFile: unsafeRestart('another file may call this function'),
-  interleaved: unsafeRestart(
-    'the plugin cannot follow each use of the producer from the top level through awaited calls',
-  ),
-  creation: unsafeRestart('the producer is not created with `new` from known settings'),
-  secondBegin: unsafeRestart('this file begins another transaction on the producer'),
-  changing: unsafeRestart(
-    'the record is not known to hold only constants and strings that are computed before the first attempt',
-  ),
+  called: unsafeRestart('this file may run this code'),
+  handler: unsafeRestart('the producer is not a parameter of this function, so a framework could call it'),
 };
 
 /**

@@ -2,8 +2,10 @@
 import { profileOf } from '../../clients/index.js';
 import { enclosingCatch } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
 import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
+import { declaresBlockingAbort } from '../restart/declared-type.js';
 import { inserted, type Change } from './change.js';
 import { indentAt, layoutOf } from './layout.js';
 import { logFunctionAt } from './log-function.js';
@@ -43,7 +45,9 @@ export function abortGuardAt(
   newCatch?: { readonly error: string; readonly margin: string },
 ): string | undefined {
   if (mayLogAbortError(context)) return loggingGuard(context, place);
-  const { sourceCode } = context;
+  const { sourceCode, finding } = context;
+  const producer = calledMethod(finding.call)?.receiver;
+  if (producer && declaresBlockingAbort(context, producer)) return ''; // it returns nothing with a `.catch()`
   const error = newCatch?.error ?? caughtErrorAt(sourceCode, place);
   const margin = newCatch?.margin ?? indentAt(sourceCode, place.range[0]);
   return error === undefined ? '' : throwingGuard(context, place, error, margin);

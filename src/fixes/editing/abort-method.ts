@@ -1,6 +1,6 @@
 /* Chooses the method with which a fix aborts a transaction. */
 import { methodsOf } from '../../clients/index.js';
-import { JAVA_ABORT } from '../../clients/java-methods.js';
+import { JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-methods.js';
 import type { TSESTree } from '../../support/syntax/estree.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import type { FixContext } from '../candidate.js';
@@ -19,5 +19,7 @@ export function abortMethodOf(context: FixContext, producer: TSESTree.Node): str
   const calls = allNodesOf(sourceCode).flatMap((node) => calledMethod(node) ?? []);
   const isCalled = (name: string): boolean =>
     calls.some((call) => call.name === name && isSameReference(sourceCode, call.receiver, producer));
-  return names.find(isCalled) ?? names.find((name) => typeAllowsAbort(context, producer, name)) ?? JAVA_ABORT;
+  const known = names.find(isCalled) ?? names.find((name) => typeAllowsAbort(context, producer, name));
+  // A type that has the begin can be read, so the abort is missing from it, or needs an argument.
+  return known ?? (typeAllowsAbort(context, producer, JAVA_BEGIN) ? undefined : JAVA_ABORT);
 }

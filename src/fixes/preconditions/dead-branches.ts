@@ -11,7 +11,7 @@ import type { FixContext, Source } from '../candidate.js';
 import { baseOf } from '../restart/references.js';
 import { awaitsUnknownCode } from './failures.js';
 import { attemptOf } from './handlers.js';
-import { isLentOrPatched, isUntouched } from './untouched-producer.js';
+import { isConfiguredElsewhere, isLentOrPatched, isUntouched } from './untouched-producer.js';
 
 /** Whether a handler tests for a code that the broker should not send, but that the client would pass on. */
 const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>
@@ -42,7 +42,9 @@ function mayThrowOtherErrors(context: FixContext): boolean {
   const receivers = calls.flatMap((call) => calledMethod(call)?.receiver ?? []);
   if (receivers.some((receiver) => isLentOrPatched(context, receiver))) return true;
   // With the Java client's API, the creation need not be seen: a fix relies on the error's name instead.
-  if (profileOf(finding.client).hasAssumedErrors) return false;
+  if (profileOf(finding.client).hasAssumedErrors) {
+    return receivers.some((receiver) => isConfiguredElsewhere(context, receiver));
+  }
 
   const objects = calls.flatMap((call) => clientObjectOf(sourceCode, call) ?? []);
   return objects.length === 0 || !objects.every((object) => isUntouched(context, object));

@@ -8,7 +8,7 @@
 import { enclosingClass } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { declaredFunction } from '../../support/syntax/function-references.js';
-import { isAbsentValue } from '../../support/syntax/node-kinds.js';
+import { isAbsentValue, isFunction } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { memberName } from '../../support/syntax/static-name.js';
 import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
@@ -25,6 +25,8 @@ export interface ObjectFlow {
    * import, an exported variable or a public field, is an origin itself.
    */
   readonly origins: readonly TSESTree.Node[];
+  /** It may be the parameter of a function that this file never calls, and so come from anywhere. */
+  readonly mayBeGiven: boolean;
   /** The expressions that read it, except to pass it to a function of this file or to one of its holders. */
   readonly uses: readonly TSESTree.Node[];
 }
@@ -35,11 +37,13 @@ export function flowOf(context: FixContext, object: TSESTree.Node): ObjectFlow {
   const uses = new Set<TSESTree.Node>();
   const followed = new Set<TSESTree.Node>();
   const expressions = new Set([withoutAwait(object)]);
+  let mayBeGiven = false;
   // The loop also visits the expressions that it adds.
   for (const expression of expressions) {
     const references = referencesOf(sourceCode, expression).map(wrapped);
     const values = initialValuesOf(context, expression);
     if (!values) origins.push(expression);
+    mayBeGiven ||= values?.length === 0 && isParameter(sourceCode, expression);
 
     const assigned = references.flatMap((reference) => valueAssignedTo(reference) ?? []);
     for (const value of [...(values ?? []), ...assigned]) {
@@ -53,8 +57,11 @@ export function flowOf(context: FixContext, object: TSESTree.Node): ObjectFlow {
     }
   }
   // The `producer` of `this.producer = producer` was followed, so it hides nothing.
-  return { origins, uses: [...uses].filter((use) => !followed.has(unwrapped(use))) };
+  return { origins, mayBeGiven, uses: [...uses].filter((use) => !followed.has(unwrapped(use))) };
 }
+
+const isParameter = (source: Source, name: TSESTree.Node): boolean =>
+  variableOf(source, name)?.defs.some(({ node }) => isFunction(node)) === true;
 
 function withoutAwait(expression: TSESTree.Node): TSESTree.Node {
   const node = unwrapped(expression);

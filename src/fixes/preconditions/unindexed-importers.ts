@@ -19,7 +19,7 @@ import {
 } from '../../analysis/project/resolution/manifest.js';
 import { resolveSpecifier } from '../../analysis/project/resolution/resolver.js';
 import { findInPackage } from '../../analysis/project/resolution/source-paths.js';
-import { withoutCommentLines } from '../../analysis/project/scan.js';
+import { mentions, withoutCommentLines } from '../../analysis/project/scan.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
 import type { FileLocation } from '../target.js';
 
@@ -113,6 +113,20 @@ export function isNamedInOtherFile({ file, root }: FileLocation): boolean {
   return (
     isFile(file) && codeFilesIn(root).some((other) => other !== file && namedFilesIn(other).includes(name))
   );
+}
+
+/**
+ * Whether another file of the project has a function's name, or the file imports itself. Without a name,
+ * every other file counts, except one such as `eslint.config.js`.
+ */
+export function mayBeNamedByCaller({ file, root }: FileLocation, name: string | undefined): boolean {
+  const mayCall = (other: string): boolean => {
+    if (other === file) return importedFiles(file, root).includes(file);
+    return name === undefined
+      ? !basename(other).includes('.config.')
+      : mentions(readSource(other) ?? '', name);
+  };
+  return isFile(file) && codeFilesIn(root).some(mayCall);
 }
 
 /** The paths in an `exports` map, for all its subpaths and conditions. */

@@ -12,7 +12,9 @@ import { importedFrom } from '../../support/syntax/imported-from.js';
 import { hasType, type FunctionNode } from '../../support/syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { isMutated } from '../../support/syntax/usage.js';
-import type { FixContext } from '../candidate.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import type { FixContext, Source } from '../candidate.js';
+import { baseOf } from '../restart/references.js';
 import { isKnownSetting } from './known-settings.js';
 import { flowOf } from './object-flow.js';
 
@@ -31,7 +33,7 @@ export function isUntouched(
 ): boolean {
   if (visited.includes(object)) return false;
   const { sourceCode } = context;
-  const { origins, uses } = flowOf(context, object);
+  const { origins, mayBeGiven, uses } = flowOf(context, object);
 
   function isKnownOrigin(origin: TSESTree.Node): boolean {
     if (origin.type !== T.CallExpression && origin.type !== T.NewExpression) return false;
@@ -40,12 +42,29 @@ export function isUntouched(
     // Only the producer's settings count, unlike the arguments of `new Kafka(config)` or of a factory.
     const settings = factory || lastNameOf(origin.callee) === 'Kafka' ? [] : origin.arguments;
     if (!settings.every((setting) => isKnownSetting(sourceCode, setting))) return false;
-    return source
-      ? isUntouched(context, source, [...visited, object])
-      : origin.type === T.NewExpression && isClientPackage(importedFrom(sourceCode, origin.callee) ?? '');
+    if (source) return isUntouched(context, source, [...visited, object]);
+    const isOfClient = isClientPackage(importedFrom(sourceCode, origin.callee) ?? '');
+    return origin.type === T.NewExpression && isOfClient && !mayPatchClass(sourceCode, origin.callee);
   }
-  return origins.length > 0 && origins.every(isKnownOrigin) && uses.every(keepsObject);
+  return origins.length > 0 && !mayBeGiven && origins.every(isKnownOrigin) && uses.every(keepsObject);
 }
+
+/** Whether a file has `instrument(Kafka)`, or an `import 'tracer/register'` that may do the same. */
+function mayPatchClass(source: Source, constructor: TSESTree.Node): boolean {
+  const isPassed = ({ parent }: TSESTree.Node): boolean => parent?.type === T.CallExpression;
+  return (
+    usesOf(source, baseOf(constructor)).some(isPassed) ||
+    source.ast.body.some((node) => node.type === T.ImportDeclaration && node.specifiers.length === 0)
+  );
+}
+
+/** Whether an object is imported, or is created with settings that may hold code. */
+export const isConfiguredElsewhere = (context: FixContext, object: TSESTree.Node): boolean =>
+  flowOf(context, object).origins.some((origin) =>
+    'arguments' in origin
+      ? !origin.arguments.every((setting) => isKnownSetting(context.sourceCode, setting))
+      : importedFrom(context.sourceCode, origin) !== undefined,
+  );
 
 /** The result of a function that only returns, such as `() => kafka.producer(settings)`. */
 function onlyResultOf({ body }: FunctionNode): TSESTree.Node | undefined {

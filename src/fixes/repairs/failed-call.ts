@@ -15,6 +15,7 @@ import { assigneeOf, isCalled, isWritten } from '../../support/syntax/usage.js';
 import { globalPathOf, isParameter, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
+import { mayLogAbortError } from '../editing/abort-guard.js';
 import { replaced, type Edit } from '../editing/change.js';
 import { limitsIn } from '../editing/counters.js';
 import { isTested } from '../editing/dead-branch.js';
@@ -232,6 +233,7 @@ function withoutLoggedAbort(context: FixContext, handler: Handler, call: TSESTre
   const statement = awaitingStatement(call);
   const isLogged = statementsBefore(call, handler.range[0]).some((node) => onlyRecords(context, node));
   if (context.finding.operation !== 'abort' || !isLogged || !statement || canThrow(handler)) return [];
+  if (!mayLogAbortError(context)) return [];
   return [{ between: [handler], change: [deleted(context.sourceCode, statement)] }];
 }
 

@@ -37,14 +37,27 @@ export function typeAllowsAbort(
   return found !== undefined && (found === 'any' || takesNoArguments(found.node));
 }
 
+/** Whether the type says `abortTransaction(): void`, as Java's does. */
+export function declaresBlockingAbort(context: FixContext, receiver: TSESTree.Node): boolean {
+  const start = { source: context.sourceCode, file: context.location.file, node: receiver };
+  const found = memberOf(context, start, JAVA_ABORT, 0);
+  const signature = typeof found === 'object' ? signatureOf(found.node) : undefined;
+  const result = signature && 'returnType' in signature ? signature.returnType : undefined;
+  return result?.typeAnnotation.type === T.TSVoidKeyword;
+}
+
+function signatureOf(member: TSESTree.Node): TSESTree.Node | null {
+  const annotation = 'typeAnnotation' in member ? member.typeAnnotation : undefined;
+  const type = annotation?.type === T.TSTypeAnnotation ? annotation.typeAnnotation : undefined;
+  return type ?? ('value' in member ? (member.value as TSESTree.Node | null) : member);
+}
+
 /** Whether a member is a public method, or a field with a function, that can be called without arguments. */
 function takesNoArguments(member: TSESTree.Node): boolean {
   if ('accessibility' in member && member.accessibility && member.accessibility !== 'public') return false;
   if ('optional' in member && member.optional) return false;
 
-  const annotation = 'typeAnnotation' in member ? member.typeAnnotation : undefined;
-  const type = annotation?.type === T.TSTypeAnnotation ? annotation.typeAnnotation : undefined;
-  const signature = type ?? ('value' in member ? (member.value as TSESTree.Node | null) : member);
+  const signature = signatureOf(member);
   const isOptional = (parameter: TSESTree.Node): boolean =>
     parameter.type === T.AssignmentPattern || ('optional' in parameter && parameter.optional === true);
   return !!signature && 'params' in signature && signature.params.every(isOptional);

@@ -92,3 +92,39 @@ it('finds a guard that only logs, and a method that the program does not have', 
   expect(harmsOf('await producer.abortTransaction().catch(log);')).toHaveLength(1);
   expect(harmsOf('await producer.abort();')).toHaveLength(1);
 });
+
+const typedAs = (abort: string): string =>
+  `interface Producer { initTransactions(): Promise<void>; beginTransaction(): Promise<void>;
+    send(record: unknown): Promise<void>; commitTransaction(): Promise<void>; ${abort} }`;
+
+it.each([
+  ['abortTransaction(): Promise<void>;', true],
+  ['abortTransaction(reason: string): Promise<void>;', false],
+  ['', false],
+])('adds an abort only if the type allows it: `%s`', (abort, isOffered) => {
+  const code = publisher(`if (!record) return; ${WORK}`, typedAs(abort), ': Producer');
+  const outputs = offersOf(code, 'app.ts', /transaction-end/).map(({ output }) => output);
+
+  expect(outputs.some((output) => output.includes('producer.abortTransaction()'))).toBe(isOffered);
+});
+
+it('adds no `.catch()` to an abort that blocks', () => {
+  const body = `try { ${WORK} } catch (error) { await producer.abortTransaction(); console.error(error); }`;
+  const code = publisher(body, typedAs('abortTransaction(): void;'), ': Producer');
+
+  expect(offersOf(code, 'app.ts', /recoverable-path/)[0]?.output).toMatch(
+    /abortTransaction\(\);[^]*throw error/,
+  );
+});
+
+it('does not leave a handler that only logs when it removes a second abort', () => {
+  const code = publisher(`try { ${WORK} } catch (error) {
+    try { await producer.abortTransaction(); } catch (failure) { console.warn(failure); await producer.abortTransaction(); }
+    throw error;
+  }`);
+  const outputs = offersOf(code, 'app.js', /around-abort/).map(({ output }) =>
+    output.includes('throw failure'),
+  );
+
+  expect(outputs).toEqual([true]);
+});

@@ -61,6 +61,8 @@ it.each([
   'withDeadline(() => producer);',
   'new withDeadline(producer);',
   'withDeadline(kafka);',
+  'withDeadline(Kafka);',
+  "import 'deadline/register';",
   'withDeadline.targets.push(producer);',
   'withDeadline.target = producer;',
   'const options = { producer }; withDeadline(options);',
@@ -99,4 +101,20 @@ it("removes the branch for an injected producer with the Java client's API", () 
   }`;
 
   expect(offersOf(code, 'app.js', /around-abort/)[0]?.summary).toBe('autofix');
+});
+
+it.each([
+  ["const producer = new KafkaProducer({ 'transactional.id': 'a' });", /^autofix$/],
+  ["const producer = new KafkaProducer({ 'transactional.id': 'a', ...options });", SUGGESTED],
+  ["import { producer } from 'platform';", SUGGESTED],
+])("judges a producer with the Java client's API by `%s`", (creation, summary) => {
+  const code = `import { KafkaProducer, options } from 'java-kafka'; ${creation}
+    export async function rollBack() {
+      try { await producer.abortTransaction(); } catch (error) {
+        if (error.name === 'TransactionAbortableException') return producer.abortTransaction();
+        throw error;
+      }
+    }`;
+
+  expect(offersOf(code, 'app.js', /around-abort/)[0]?.summary).toMatch(summary);
 });

@@ -1,4 +1,4 @@
-// "Restart the transaction" is an autofix only if nothing calls its function, or one file shows the program.
+// "Restart the transaction" is an autofix only if nothing calls its function.
 
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -127,7 +127,7 @@ describe('a producer that its file creates', () => {
 
   it('is restarted automatically in an unused function, unless a framework may call that', () => {
     expect(offerFor(KEPT.replace('export ', ''), {})).toBe('autofix');
-    expect(offerFor(KEPT.replace('publish', 'POST'), {})).toBe(RESTARTS.otherFile);
+    expect(offerFor(KEPT.replace('publish', 'POST'), {})).toBe(RESTARTS.handler);
   });
 
   it('may be shared if it is declared as an export', () => {
@@ -158,7 +158,7 @@ describe('a producer that its file creates', () => {
       async function write(producer, record) { ${retry('producer', 'record')} }
       export const publish = (value) => write(orders, { topic: 'orders', value });`;
 
-    expect(offerFor(code)).toBe(RESTARTS.otherFile);
+    expect(offerFor(code)).toBe(RESTARTS.called);
     expect(offerFor(`${code} export { write };`)).toBe(RESTARTS.shared);
   });
 });
@@ -218,8 +218,38 @@ describe('a producer that is a parameter', () => {
     "const publish = require('@lib/orders'); publish(producer, record);",
     'export function start({ publish }) { publish(producer, record); }',
     'async function publish() {} await publish();',
-  ])("does not come from a file that has only the function's name: %s", (main) => {
-    expect(offerFor(GIVEN, { 'main.js': main })).toBe('autofix');
+    // Nuxt imports the function by itself, and a container loads its file by a pattern.
+    'export default defineEventHandler(() => publish(producer, record));',
+    "const { orders } = await loadModules('*.js'); await orders.publish(producer, record);",
+  ])("may come from a file that has only the function's name: %s", (main) => {
+    expect(offerFor(GIVEN, { 'main.js': main })).toBe(RESTARTS.otherFile);
+  });
+
+  it.each([
+    'export default publish;',
+    'export { publish as write };',
+    'module.exports = { write: publish };',
+  ])('may come from any other file after `%s`', (line) => {
+    const code = `${GIVEN.replace('export ', '')} ${line}`;
+
+    expect(offerFor(code, { 'eslint.config.mjs': '' })).toBe('autofix');
+    expect(offerFor(code, { 'main.js': '' })).toBe(RESTARTS.otherFile);
+  });
+
+  it("may come from a container if it is the constructor's", () => {
+    const code = `export class Orders {
+      #producer;
+      constructor(producer) { this.#producer = producer; }
+      async publish(value) { ${retry('this.#producer')} }
+    }`;
+
+    expect(offerFor(code, {})).toBe(RESTARTS.handler);
+  });
+
+  it('may come from its own file through an import', () => {
+    expect(offerFor(`import * as commands from './publish.js'; ${GIVEN} run(commands);`, {})).toBe(
+      RESTARTS.otherFile,
+    );
   });
 
   it.each<[Files, string]>([
@@ -242,17 +272,17 @@ describe('a producer that is a parameter', () => {
   it("may come from a file that has the name of an anonymous function's file", () => {
     const code = GIVEN.replace('async function publish', 'default async function');
 
-    expect(offerFor(code, { 'main.js': "require('@lib/publisher');" })).toBe('autofix');
+    expect(offerFor(code, { 'main.js': "require('@lib/publisher');" })).toBe(RESTARTS.otherFile);
     expect(offerFor(code, { 'main.js': "require('@lib/publish');" })).toBe(RESTARTS.shared);
   });
 
   it.each([
-    [`await publish(${NEW}, { topic: 'orders', value: 'a' });`, 'autofix'],
+    [`await publish(${NEW}, { topic: 'orders', value: 'a' });`, RESTARTS.called],
     [
       "import { shared } from './kafka.js'; await publish(shared, { topic: 'orders', value: 'a' });",
       RESTARTS.shared,
     ],
-    [`await publish(${NEW}, { topic: 'orders', messages: globalThis.pending });`, RESTARTS.changing],
+    [`await publish(${NEW}, { topic: 'orders', messages: globalThis.pending });`, RESTARTS.called],
     ["import { onOrder } from './kafka.js'; onOrder(publish);", RESTARTS.shared],
     ['await publish(...globalThis.job);', RESTARTS.shared],
     ['module.exports = { publish };', 'autofix'],
@@ -285,18 +315,20 @@ describe('a program of one file', () => {
     `${CALL} await publish(\`order-\${process.argv[2]}\`); await producer.close();`,
     `async function main() { try { ${CALL} } finally { await producer.close(); } } await main();`,
     `await (async () => { ${CALL} })();`,
-  ])('is restarted automatically with `%s`', (calls) => {
-    expect(offerFor(script(calls))).toBe('autofix');
+  ])('gets an unsafe fix with `%s`', (calls) => {
+    expect(offerFor(script(calls))).toBe(RESTARTS.called);
   });
 
-  it('is restarted automatically at its top level, and in a `.catch()`', () => {
+  it('gets an unsafe fix at its top level, and in a `.catch()`', () => {
     const send = "producer.send({ topic: 'orders', value })";
     const chained = `await producer.beginTransaction();
       await ${send}.catch((error) => { if (error.name !== 'TimeoutException') throw error; return ${send}; });
       await producer.commitTransaction();`;
 
-    expect(offerFor(`${IMPORT} const producer = ${NEW}; const value = 'a'; ${retry()}`)).toBe('autofix');
-    expect(offerFor(script(CALL, undefined, chained))).toBe('autofix');
+    expect(offerFor(`${IMPORT} const producer = ${NEW}; const value = 'a'; ${retry()}`)).toBe(
+      RESTARTS.called,
+    );
+    expect(offerFor(script(CALL, undefined, chained))).toBe(RESTARTS.called);
   });
 
   it.each([
@@ -310,15 +342,15 @@ describe('a program of one file', () => {
     `setTimeout(() => producer.abortTransaction(), 50); ${CALL}`,
     `process.on('SIGTERM', () => producer.close()); ${CALL}`,
   ])('gets an unsafe fix with `%s`', (calls) => {
-    expect(offerFor(script(calls))).toBe(RESTARTS.interleaved);
+    expect(offerFor(script(calls))).toBe(RESTARTS.called);
   });
 
   it('gets an unsafe fix if another file can call one of its functions', () => {
     const code = script(`export async function stop() { await producer.close(); } ${CALL} await stop();`);
 
-    expect(offerFor(code, {})).toBe('autofix');
+    expect(offerFor(code, {})).toBe(RESTARTS.called);
     expect(offerFor(code, { 'package.json': MANIFEST.replace('{', '{ "main": "publish.js",') })).toBe(
-      RESTARTS.interleaved,
+      RESTARTS.called,
     );
   });
 
@@ -330,13 +362,13 @@ describe('a program of one file', () => {
     "import { Audit } from './kafka.js'; const producer = new KafkaProducer({ 'interceptor.classes': [Audit] });",
     'const settings = {}; settings.onReady = console.log; const producer = new KafkaProducer(settings);',
   ])('gets an unsafe fix after `%s`', (head) => {
-    expect(offerFor(script(CALL, head), { 'kafka.js': '' })).toBe(RESTARTS.creation);
+    expect(offerFor(script(CALL, head), { 'kafka.js': '' })).toBe(RESTARTS.called);
   });
 
   it('gets an unsafe fix if it has another begin', () => {
     const code = script(`${CALL} await producer.beginTransaction(); await producer.commitTransaction();`);
 
-    expect(offerFor(code)).toBe(RESTARTS.secondBegin);
+    expect(offerFor(code)).toBe(RESTARTS.called);
   });
 
   it.each([
@@ -371,7 +403,7 @@ describe('a record that each attempt evaluates', () => {
     ['record', 'const record = { topic: TOPIC, value: JSON.stringify(order) };', CALL],
     ['order', '', "await publish({ topic: TOPIC, value: 'a' });"],
   ])('may be %s', (record, before, call) => {
-    expect(offerFor(sending(record, before, call), STATE)).toBe('autofix');
+    expect(offerFor(sending(record, before, call), STATE)).toBe(RESTARTS.called);
     expect(offerFor(sending(record, before, call), { ...IMPORTER, ...STATE })).toBe(RESTARTS.otherFile);
   });
 
@@ -384,13 +416,13 @@ describe('a record that each attempt evaluates', () => {
     '{ ...order }',
     'current',
   ])('may change if its value is %s', (value) => {
-    expect(offerFor(sending(`{ topic: TOPIC, value: ${value} }`), STATE)).toBe(RESTARTS.changing);
+    expect(offerFor(sending(`{ topic: TOPIC, value: ${value} }`), STATE)).toBe(RESTARTS.called);
   });
 
   it.each([
-    ['', RESTARTS.otherFile],
-    ['await publish({ id: 1 });', RESTARTS.changing],
-    ['const order = { id: 1 }; const sent = publish(order); await 0; order.id = 2;', RESTARTS.interleaved],
+    ['', RESTARTS.handler],
+    ['await publish({ id: 1 });', RESTARTS.called],
+    ['const order = { id: 1 }; const sent = publish(order); await 0; order.id = 2;', RESTARTS.called],
   ])("is judged by its file's calls if no other file has one: %s", (call, offer) => {
     const code = sending("{ topic: 'orders', value: JSON.stringify(order) }", '', call);
 
@@ -407,13 +439,13 @@ describe('a record that each attempt evaluates', () => {
       "const record = { topic: TOPIC, value: 'a' }; globalThis.last = record; await publish(record);",
     ],
   ])('may change if it is %s after `%s` with `%s`', (record, before, call) => {
-    expect(offerFor(sending(record, before, call), STATE)).toBe(RESTARTS.changing);
+    expect(offerFor(sending(record, before, call), STATE)).toBe(RESTARTS.called);
   });
 
   it.each([
-    ['const value = order;', "'a'", 'autofix'],
-    ['const value = JSON.stringify(order);', 'globalThis.order', RESTARTS.changing],
-    ['const { value } = order;', 'globalThis.order', RESTARTS.changing],
+    ['const value = order;', "'a'", RESTARTS.called],
+    ['const value = JSON.stringify(order);', 'globalThis.order', RESTARTS.called],
+    ['const { value } = order;', 'globalThis.order', RESTARTS.called],
   ])('is judged by `%s` inside the loop', (declaration, argument, offer) => {
     const code = `${IMPORT} const producer = ${NEW};
       async function publish(order) {
