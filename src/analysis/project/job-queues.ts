@@ -40,7 +40,7 @@ export const JOB_QUEUES = {
     emitters: /pg-boss/,
     concurrency: [
       { options: ['localConcurrency'] },
-      { options: ['teamConcurrency', 'teamSize'], before: '10' },
+      { options: ['teamSize', 'teamConcurrency'], before: '10' },
     ],
   },
   agenda: { packages: ['agenda'], emitters: /agenda/, failures: /^(?:fail|complete|retry)\b/ },

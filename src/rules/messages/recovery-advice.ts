@@ -89,9 +89,11 @@ function errorsToRecoverFrom(situation: Situation): string {
     return 'Catch parse and validation errors in their own `try`, and set those records aside. After any other error, even from the begin or the abort,';
   }
 
-  const errors = keepsProducerAfterAbort(situation)
-    ? "Abort only after TransactionAbortableException, a send's timeout or an error of your own. After any other error, or a failed abort,"
-    : 'After any error, even from the begin or the abort,';
+  if (keepsProducerAfterAbort(situation)) {
+    return "Abort only after TransactionAbortableException, a send's timeout or an error of your own. After any other error, or a failed abort,";
+  }
+
+  const errors = 'After any error, even from the begin or the abort,';
   // If the advice is to exit after any error, one malformed request would end the server.
   const mayExit = remediesOf(recoveryAction(situation)).includes('exit');
   return situation.catchesBadRecords && mayExit ? `Handle invalid input before the begin. ${errors}` : errors;

@@ -1,8 +1,8 @@
 /*
  * Rule: no-defunct-producer-reuse
  *
- * Reports an entry point that runs repeatedly and closes its producer after each successful transaction, if
- * the next call gets that producer. half-recovery.ts reports a close after a failure.
+ * Reports an entry point that runs repeatedly and closes its producer in a `finally`, if the call after a
+ * success gets that producer. half-recovery.ts reports a close after a failure.
  *
  * Reported, in a route:
  *   try { await transact(record); } finally { await producer.disconnect(); }
@@ -10,13 +10,22 @@
  *   await transact(record).catch(() => process.exit(1));
  */
 import { profileOf } from '../../../clients/index.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
+import { encloses, entrySiteOf, type Site } from '../../domain/sites.js';
 import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
 import { creationSiteOf } from '../../domain/values.js';
-import type { Entry } from '../../engine/interpreter.js';
+import { stackOf, type Entry, type Invocation } from '../../engine/interpreter.js';
+import { instructionsOf } from '../../ir/uses.js';
 import { about, type Check, type CheckReport } from '../check.js';
 import { producerKeyOf } from '../queries/report-sites.js';
 import { silenceReasonAt } from '../silence-reason.js';
+
+/** Without a `finally`, the close may be the last step of a `/shutdown` route, which is called once. */
+function isInFinally({ frame, site }: Invocation): boolean {
+  const functions = stackOf(frame).map(({ closure }) => closure.fn);
+  return instructionsOf(functions, 'catch').some(
+    ({ isFinally, at }) => isFinally && site.chain.some((call) => encloses(at, call.at)),
+  );
+}
 
 export const closedAfterSuccess: Check = ({ interpreter, report, fates }) => {
   /**
@@ -25,8 +34,15 @@ export const closedAfterSuccess: Check = ({ interpreter, report, fates }) => {
   const verdicts = new Map<Site, CheckReport | undefined>();
   /** For each entry point, a call such as `task.stop()`, after which there may be no next call. */
   const stops = new Map<Entry | undefined, Site>();
+  const closingInFinally = new Set<Entry | undefined>();
 
   return {
+    operation({ operation, invocation }) {
+      // A listener of an event such as 'done' or 'exit' may run only once.
+      const repeats = interpreter.entry?.kind !== 'listener';
+      if (operation === 'close' && repeats && isInFinally(invocation))
+        closingInFinally.add(interpreter.entry);
+    },
     calledUnknown(_callee, { code, site }) {
       if (STOPPING_METHODS.includes(code?.path.at(-1) ?? '')) stops.set(interpreter.entry, site);
     },
@@ -35,7 +51,8 @@ export const closedAfterSuccess: Check = ({ interpreter, report, fates }) => {
       const call = entrySiteOf(site);
       // With node-rdkafka, each call may connect and initialise the closed producer again.
       if (operation === 'init' && profileOf(client).behaviour.canReconnect) verdicts.set(call, undefined);
-      if (operation !== 'begin' || !fates.isAfterSuccess()) return;
+      if (operation !== 'begin' || !fates.isAfterSuccess() || !closingInFinally.has(interpreter.entry))
+        return;
 
       // Unknown code that has made the producer, or has received it since, may have opened it again.
       const isClosed = session.isClosed && !session.isEscaped && creationSiteOf(producer) !== undefined;

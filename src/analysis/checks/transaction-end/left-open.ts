@@ -134,6 +134,9 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
   }
 
   return {
+    branched(state, test) {
+      owned.noteTest(state, test);
+    },
     calledUnknown(_callee, call) {
       owned.noteUnknownCall(call);
     },

@@ -6,6 +6,7 @@
  *   if (records.length === 0) return; // no caller expects an open transaction
  *   await producer.commitTransaction();
  */
+import { isAbortName } from '../../../clients/java-methods.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { ownersOf, untyped, type Value } from '../../domain/values.js';
@@ -39,11 +40,22 @@ export class OwnedTransactions {
 
   noteUnknownCall({ state, receiver, code }: Invocation): void {
     if (!state.isOnSuccessPath) return;
+    const name = code?.path.at(-1) ?? '';
     for (const { phase, begin, producer } of state.sessions) {
-      const isOnProducer = phase === 'open' && ownersOf(producer).includes(untyped(receiver));
-      if (begin && isOnProducer && looksLikeProducerRecovery(code?.path.at(-1) ?? '')) {
+      const isOnProducer = ownersOf(producer).includes(untyped(receiver));
+      // An injected `transactions.rollback()` has the producer too.
+      const mayEnd = isAbortName(name) || (isOnProducer && looksLikeProducerRecovery(name));
+      if (begin && phase === 'open' && mayEnd) this.#endedByWrapper.add(begin);
+    }
+  }
+
+  /**
+   * The wrapper knows its state: `finally { if (producer.inTransaction) await producer.abortTransaction(); }`
+   */
+  noteTest({ sessions }: State, test: Value): void {
+    for (const { phase, begin, producer } of sessions) {
+      if (begin && phase === 'open' && ownersOf(test).includes(untyped(producer)))
         this.#endedByWrapper.add(begin);
-      }
     }
   }
 

@@ -40,7 +40,7 @@ import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
 import { isRequestBody } from '../../models/request-bodies.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import { SharedFlags } from './shared-flags.js';
+import { CALLED_NEXT, SharedFlags } from './shared-flags.js';
 import { SkippedHelpers } from './skipped-helpers.js';
 import { divergence, isBefore } from '../queries/report-sites.js';
 
@@ -229,6 +229,7 @@ class Locks {
       if (name === 'connect') this.#connects.add(invocation.site);
     },
     calledNext: (state, site) => {
+      state.marks |= CALLED_NEXT;
       this.#flags.noteStart(state, site);
     },
     awaited: (state, value, { site }) => {

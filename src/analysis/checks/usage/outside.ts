@@ -14,7 +14,7 @@
 import { profileOf } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
 import { fieldNameOf } from '../../domain/values.js';
-import { isConsumer } from '../../kafka/consumers/polled-consumers.js';
+import { isConsumer, polledConsumerCount } from '../../kafka/consumers/polled-consumers.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { about, type Check, type CheckReport } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
@@ -53,6 +53,8 @@ export const outside: Check = ({ interpreter, report }) => {
     calledUnknown(callee, { state, site, receiver }) {
       // A database's connection may have a `commitAsync()` too, so the receiver must have been polled.
       if (state.errors.length > 0 || !isConsumer(interpreter, receiver)) return;
+      // A second consumer, as of a control topic, may have nothing to do with the transaction.
+      if (polledConsumerCount(interpreter) > 1) return;
       for (const { client, phase, isClosed, isEscaped, begin } of state.sessions) {
         if (phase !== 'open' || isClosed || isEscaped || !begin) continue;
         if (!profileOf(client).consumer?.commitMethods?.includes(fieldNameOf(callee) ?? '')) continue;

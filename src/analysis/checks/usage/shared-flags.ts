@@ -13,8 +13,8 @@ import { newMark, type Fact, type State } from '../../domain/state.js';
 import { Flag, hasFlag, partsOf, type Value } from '../../domain/values.js';
 import type { Entry, Interpreter } from '../../engine/interpreter.js';
 
-/** The path has begun a transaction, or its middleware has called `next()`. */
-const HAS_STARTED_WORK = newMark();
+/** A middleware on this path has called `next()`. */
+export const CALLED_NEXT = newMark();
 
 /** Whether a term is the earlier value of a variable or a field that this path has assigned. */
 function isOverwritten({ heap }: State, value: Value): boolean {
@@ -52,7 +52,6 @@ export class SharedFlags {
 
   /** Records a begin, or a middleware's call of `next()`. */
   noteStart(state: State, start: Site): void {
-    state.marks |= HAS_STARTED_WORK;
     const passed = state.facts.filter((fact) => hasWrittenTestedState(state, fact));
     const isPassed = (guard: Fact): boolean =>
       passed.some(({ term, holds }) => term === guard.term && holds === guard.holds);
@@ -62,9 +61,10 @@ export class SharedFlags {
   /**
    * Records a write to shared state. One in an error handler, such as `producer = undefined`, is no release.
    */
-  noteWrite({ marks, isOnSuccessPath }: State, site: Site): void {
+  noteWrite({ marks, sessions, isOnSuccessPath }: State, site: Site): void {
     // A route inherits the mark from its middleware, so it must also have a start of its own.
-    const isAfterStart = (marks & HAS_STARTED_WORK) !== 0 && this.#startsBeside(site).length > 0;
+    const isAfterNext = (marks & CALLED_NEXT) !== 0 && this.#startsBeside(site).length > 0;
+    const isAfterStart = isAfterNext || sessions.some(({ begin }) => begin);
     if (isOnSuccessPath && isAfterStart) this.#releasing.add(this.interpreter.entry);
   }
 

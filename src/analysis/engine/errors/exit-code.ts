@@ -7,20 +7,17 @@ import { libraryNameOf, type Value } from '../../domain/values.js';
 import { find } from '../../project/references.js';
 import { behaviourOf } from '../entry-points/entry-kinds.js';
 import type { Interpreter } from '../interpreter.js';
+import { runState } from '../run-state.js';
 
 export const isProcess = (value: Value): boolean => /^process:?$/.test(libraryNameOf(value) ?? '');
 
-/**
- * Whether a handler that is called again sets the exit code, and no code such as `if (process.exitCode)`
- * reacts.
- */
-export function isIgnoredExitCode(
-  { entry, project }: Interpreter,
-  owner: Value,
-  name: string,
-  site: Site,
-): boolean {
-  if (name !== 'exitCode' || !isProcess(owner) || !behaviourOf(entry).repeats) return false;
+/** Where a handler that is called again sets the exit code, and no `if (process.exitCode)` can react. */
+export const ignoredExitCodesOf = runState(() => new Set<Site>());
+
+export function noteExitCode(interpreter: Interpreter, owner: Value, name: string, site: Site): void {
+  const { entry, project } = interpreter;
+  if (name !== 'exitCode' || !isProcess(owner) || !behaviourOf(entry).repeats) return;
   const modules = [project.linted.file, site.at.file].flatMap((file) => project.modulesNear(file, name));
-  return !modules.some((module) => find(module, 'load', name).length > 0);
+  if (modules.every((module) => find(module, 'load', name).length === 0))
+    ignoredExitCodesOf(interpreter).add(site);
 }

@@ -32,7 +32,7 @@ import {
 } from './keys.js';
 import { endPath, ignoresTypeErrorAt } from '../limits/abandoned-paths.js';
 import { readByError, rowsFor, selectsAny } from '../tables/look-ups.js';
-import { isIgnoredExitCode } from '../errors/exit-code.js';
+import { noteExitCode } from '../errors/exit-code.js';
 import type { Interpreter, Position } from '../interpreter.js';
 import { spreadWith } from './object-literals.js';
 import { overrideFields, overrideOf } from './overrides.js';
@@ -538,7 +538,8 @@ function storeInPatch(
   site: Site,
 ): void {
   // A property that is set on the error itself is not shared state, but the error then holds the value.
-  if (!isErrorPath(address) && !isIgnoredExitCode(interpreter, address, name, site)) {
+  if (!isErrorPath(address)) {
+    noteExitCode(interpreter, address, name, site);
     onSharedStore(interpreter, state, overwritten(state, address, name), value, site, address);
   }
   noteSharedAssignment(interpreter, state, address, name, value, site);

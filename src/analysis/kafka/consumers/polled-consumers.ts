@@ -35,6 +35,8 @@ export function isPolledBatch(interpreter: Interpreter, value: Value): boolean {
   return first === 'poll' || (first === 'records' && second === 'poll');
 }
 
+export const polledConsumerCount = (interpreter: Interpreter): number => consumersOf(interpreter).size;
+
 export const isConsumer = (interpreter: Interpreter, value: Value): boolean =>
   consumersOf(interpreter).has(untyped(value));
 

@@ -21,6 +21,7 @@ import {
 } from '../../../domain/values.js';
 import { isArgument } from '../../../engine/entry-points/invoke.js';
 import type { Interpreter, Invocation } from '../../../engine/interpreter.js';
+import { ignoredExitCodesOf } from '../../../engine/errors/exit-code.js';
 import { reactionsTo } from '../../../engine/errors/reactions.js';
 import { hasWrites } from '../../../engine/calls/skipped-effects.js';
 import { concernsOnlyConsumer } from '../../../kafka/consumers/polled-consumers.js';
@@ -114,11 +115,15 @@ export class CloseWatchers {
 
   /** A write or a library call that may signal a failure: `isHealthy = false`, or `rmSync('/run/ready')`. */
   #signalAfter(origin: ErrorOrigin): Site | undefined {
-    const store = reactionsTo(this.interpreter, origin).find(({ kind }) => kind === 'store');
+    const exitCodes = ignoredExitCodesOf(this.interpreter);
+    const store = reactionsTo(this.interpreter, origin).find(
+      ({ kind, site }) => kind === 'store' && !exitCodes.has(site),
+    );
     if (store) return store.site;
 
     for (const [effect, mask] of this.#effects.get(origin.site) ?? []) {
-      if (overlap(mask, origin.mask) && !this.#nonSignals.has(effect)) return effect;
+      if (overlap(mask, origin.mask) && !this.#nonSignals.has(effect) && !exitCodes.has(effect))
+        return effect;
     }
     return undefined;
   }

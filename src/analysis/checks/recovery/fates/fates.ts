@@ -14,6 +14,7 @@ import { isSubset, without } from '../../../domain/variants.js';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
 import type { Entry, Exit, Interpreter } from '../../../engine/interpreter.js';
 import { refillsOf } from '../../../engine/collections/queues.js';
+import { ignoredExitCodesOf } from '../../../engine/errors/exit-code.js';
 import { reactionsTo } from '../../../engine/errors/reactions.js';
 import { STOPPED, stoppingCallsOf } from '../../../engine/entry-points/second-call.js';
 import type { IrFunction } from '../../../ir/instructions.js';
@@ -348,8 +349,11 @@ export class Fates {
     error?: ErrorRecord,
     ignoresResult = false,
   ): SilenceReason | undefined {
+    // `process.exitCode = 1; clearInterval(timer);` does end the program with a failure.
+    const hasStopped = stoppingCallsOf(this.interpreter).has(origin.site);
     const isSignal = ({ kind, site }: Reaction): boolean => {
       if (kind === 'result') return !ignoresResult;
+      if (ignoredExitCodesOf(this.interpreter).has(site) && !hasStopped) return false;
       if (kind !== 'store' || !error) return true;
       return !refillsOf(this.interpreter).has(site) && !this.#signals.returnsLikeSuccess(error, origin);
     };

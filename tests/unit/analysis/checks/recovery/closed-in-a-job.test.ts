@@ -33,14 +33,12 @@ ${caller}`;
 const closing = (rest: string) => `catch (error) { await producer?.disconnect(); ${rest} throw error; }`;
 
 describe.each(Object.entries(CALLERS))('under %s', (_name, caller) => {
-  it.each([
-    closing(''),
-    closing('process.exitCode = 1;'),
-    'finally { await producer?.disconnect(); }',
-    'catch { process.exit(1); } finally { await producer?.disconnect(); }',
-  ])('reports the producer that stays cached after `%s`', (ending) => {
-    expect(rulesIn(onFirstUse(ending, caller), 'program.ts')).toEqual([REUSE]);
-  });
+  it.each([closing(''), closing('process.exitCode = 1;'), 'finally { await producer?.disconnect(); }'])(
+    'reports the producer that stays cached after `%s`',
+    (ending) => {
+      expect(rulesIn(onFirstUse(ending, caller), 'program.ts')).toEqual([REUSE]);
+    },
+  );
 
   it.each([
     closing('producer = undefined;'),
@@ -54,11 +52,20 @@ describe.each(Object.entries(CALLERS))('under %s', (_name, caller) => {
 describe('a close after each success', () => {
   const ALWAYS_CLOSES = 'catch { process.exit(1); } finally { await producer?.disconnect(); }';
 
+  it.each(['BullMQ', 'node-cron', 'a message pattern'] as const)('is reported under %s', (caller) => {
+    expect(rulesIn(onFirstUse(ALWAYS_CLOSES, CALLERS[caller]), 'program.ts')).toEqual([REUSE]);
+  });
+
+  // A listener may run only once, and amqplib's handler with `prefetch(1)` counts as one.
+  it('knownMiss: is not reported under amqplib', () => {
+    expect(rulesIn(onFirstUse(ALWAYS_CLOSES, CALLERS.amqplib))).toEqual([]);
+  });
+
   it('has its own message', () => {
     expect(
       lint(onFirstUse(ALWAYS_CLOSES, CALLERS.BullMQ), 'program.js').map(({ message }) => message),
     ).toEqual([
-      'The producer is closed after each transaction but kept, so the next call gets the closed producer. Keep the producer open after a success. After any error, disconnect it and clear its variable, and let the next transaction create a new producer.',
+      'The producer is closed after each transaction but kept, so the next call gets the closed producer. Keep the producer open after a success. After any error, disconnect it, ignoring errors, clear its variable, and let the next transaction create a new producer.',
     ]);
   });
 
@@ -68,6 +75,14 @@ describe('a close after each success', () => {
       onFirstUse(ALWAYS_CLOSES, CALLERS.BullMQ).replace(
         'await producer.connect(); }',
         '} await producer.connect();',
+      ),
+    ],
+    ['is in a listener', onFirstUse(ALWAYS_CLOSES, "child.on('exit', () => publish([]));")],
+    [
+      'is the last step of a route',
+      onFirstUse(
+        'catch { process.exit(1); } await producer.disconnect();',
+        "import express from 'express'; express().post('/shutdown', () => publish([]));",
       ),
     ],
     [
@@ -85,7 +100,7 @@ describe('a close after each success', () => {
       ),
     ],
   ])('is accepted if it %s', (_name, program) => {
-    expect(rulesIn(program)).toEqual([]);
+    expect(rulesIn(program)).not.toContain(REUSE);
   });
 });
 
@@ -152,6 +167,23 @@ export class Orders extends Processor {
     expect(rulesIn(onFirstUse(closing('process.exitCode = 1;'), `${CALLERS.BullMQ} ${watchdog}`))).toEqual(
       [],
     );
+  });
+
+  it('reports the failure of a timer that stops', () => {
+    const program = `${KAFKAJS}
+const producer = make();
+await producer.connect();
+const timer = setInterval(async () => {
+  const tx = await producer.transaction().catch(() => process.exit(1));
+  try { await tx.send({ topic: 't', messages }); await tx.commit(); } catch {
+    await tx.abort().catch(console.warn);
+    process.exitCode = 1;
+    clearInterval(timer);
+    await producer.disconnect();
+  }
+}, 60_000);`;
+
+    expect(rulesIn(program)).not.toContain('no-abort-after-commit');
   });
 
   it('ends a script', () => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { rulesIn } from '../../../../harness/lint.js';
 import { reportCount } from '../../../../harness/reports.js';
 
 const RULE = 'require-transaction-end';
@@ -75,4 +76,21 @@ it('accepts a transaction that another method may commit', () => {
     export async function flush() { ${COMMIT} }`;
 
   expect(reportCount(RULE, code)).toBe(0);
+});
+
+it.each([
+  ['', '', ['require-transaction-end']],
+  ['await transactions.rollback();', '', []],
+  ['', 'if (producer.inTransaction) await producer.abortTransaction();', []],
+])('judges an early return after `%s`, with `finally { %s }`', (beforeReturn, cleanUp, expected) => {
+  const code = `export async function publish(producer, record, transactions) {
+    await producer.beginTransaction();
+    try {
+      if (!record) { ${beforeReturn} return; }
+      await producer.send(record);
+      await producer.commitTransaction();
+    } finally { ${cleanUp} }
+  }`;
+
+  expect(rulesIn(code).filter((rule) => rule === 'require-transaction-end')).toEqual(expected);
 });

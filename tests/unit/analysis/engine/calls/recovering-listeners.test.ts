@@ -100,7 +100,7 @@ it.each(["process.send('restart');", 'this.health.isAlive = false;', 'error.retr
   },
 );
 
-it('knownFalse: a subject behind the method of an injected class, which is not read', () => {
+it('follows a subject behind the method of an injected class', () => {
   const project = new TestProject({
     'events.ts': `import { Subject } from 'rxjs';
 const faults = new Subject();
@@ -109,7 +109,7 @@ export class Events { raise(error) { faults.next(error); } }`,
     'orders.ts': service('this.events.raise(error);').replace('events: EventEmitter2', 'events: Events'),
   });
 
-  expect(project.lint('orders.ts')).toEqual(OPEN);
+  expect(project.lint('orders.ts')).toEqual([]);
 });
 
 it("does not count a subject's value that a success gives too", () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { rulesIn } from '../../../../harness/lint.js';
 import { TestProject } from '../../../../harness/linted-project.js';
 
 const PARTS = {
@@ -121,4 +122,17 @@ it('suggests a string for a setting that is one', () => {
       suggestions: [{ fix: { text: "'false'" } }],
     },
   ]);
+});
+
+it("accepts the commit of a second consumer, such as a control topic's", () => {
+  const code = `export async function run(producer, consumer, control) {
+    const records = await consumer.poll(100);
+    await producer.beginTransaction();
+    console.log(await control.poll(0));
+    await control.commitAsync();
+    await producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+    await producer.commitTransaction();
+  }`;
+
+  expect(rulesIn(code)).toEqual([]);
 });
