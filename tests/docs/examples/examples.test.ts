@@ -82,6 +82,7 @@ describe('the mistakes of enrichment-pipeline', () => {
         'no-floating-transaction-call',
         'no-replay-after-commit',
         'require-application-recoverable-path',
+        'require-transaction-end',
       ],
       'start.js': ['no-futile-retry', 'valid-transactional-producer'],
     });

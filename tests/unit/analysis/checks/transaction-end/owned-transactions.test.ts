@@ -94,3 +94,17 @@ it.each([
 
   expect(rulesIn(code).filter((rule) => rule === 'require-transaction-end')).toEqual(expected);
 });
+
+it("knownFalse: Confluent's transaction is its producer, so storing it is not seen to pass it on", () => {
+  const code = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+    export const producer = new KafkaJS.Kafka({}).producer({ 'transactional.id': 'a' });
+    export const pending = new Map();
+    export async function submit(order) {
+      const tx = await producer.transaction();
+      await tx.send({ topic: 'orders', messages: [{ value: order.id }] });
+      if (order.needsApproval) { pending.set(order.id, tx); return; }
+      await tx.commit();
+    }`;
+
+  expect(rulesIn(code)).toContain(RULE);
+});
