@@ -8,6 +8,7 @@ import { basename, dirname, extname, join, parse, resolve } from 'node:path';
 import { MAX_INDEXED_FILES, MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
 import { codeFilesBelow } from '../../analysis/project/code-files.js';
 import { scanFile } from '../../analysis/project/file-scan.js';
+import { loadLibrary } from '../../analysis/project/load-library.js';
 import { perSnapshot } from '../../analysis/project/snapshot.js';
 import { isFile, isInside, readSource } from '../../analysis/project/file-system.js';
 import { stringsOf } from '../../analysis/project/resolution/config-file.js';
@@ -19,7 +20,7 @@ import {
 } from '../../analysis/project/resolution/manifest.js';
 import { resolveSpecifier } from '../../analysis/project/resolution/resolver.js';
 import { findInPackage } from '../../analysis/project/resolution/source-paths.js';
-import { mentions, withoutCommentLines } from '../../analysis/project/scan.js';
+import { withoutCommentLines } from '../../analysis/project/scan.js';
 import { importedFiles } from '../../analysis/project/source-files.js';
 import type { FileLocation } from '../target.js';
 
@@ -116,17 +117,21 @@ export function isNamedInOtherFile({ file, root }: FileLocation): boolean {
 }
 
 /**
- * Whether another file of the project has a function's name, or the file imports itself. Without a name,
- * every other file counts, except one such as `eslint.config.js`.
+ * Whether a project has no code but one file, and files such as `eslint.config.js`. Tests and files that git
+ * ignores count as code here, and so does a file that imports itself.
  */
-export function mayBeNamedByCaller({ file, root }: FileLocation, name: string | undefined): boolean {
-  const mayCall = (other: string): boolean => {
-    if (other === file) return importedFiles(file, root).includes(file);
-    return name === undefined
-      ? !basename(other).includes('.config.')
-      : mentions(readSource(other) ?? '', name);
-  };
-  return isFile(file) && codeFilesIn(root).some(mayCall);
+export function isOnlySourceFile({ file, root }: FileLocation): boolean {
+  if (!isFile(file)) return true; // nothing can load a text that exists only in the linter
+  const isOther = (other: string): boolean =>
+    resolve(other) !== file && !basename(other).includes('.config.');
+  if (codeFilesIn(root).some(isOther) || importedFiles(file, root).includes(file)) return false;
+
+  const { globSync } = loadLibrary('tinyglobby');
+  return !globSync('**/*.{js,jsx,cjs,mjs,ts,tsx,cts,mts}', {
+    cwd: root,
+    absolute: true,
+    ignore: '**/node_modules',
+  }).some(isOther);
 }
 
 /** The paths in an `exports` map, for all its subpaths and conditions. */

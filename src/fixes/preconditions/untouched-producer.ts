@@ -51,11 +51,15 @@ export function isUntouched(
 
 /** Whether a file has `instrument(Kafka)`, or an `import 'tracer/register'` that may do the same. */
 function mayPatchClass(source: Source, constructor: TSESTree.Node): boolean {
-  const isPassed = ({ parent }: TSESTree.Node): boolean => parent?.type === T.CallExpression;
-  return (
-    usesOf(source, baseOf(constructor)).some(isPassed) ||
-    source.ast.body.some((node) => node.type === T.ImportDeclaration && node.specifiers.length === 0)
-  );
+  const isPassed = ({ parent }: TSESTree.Node): boolean =>
+    !hasType(parent, [T.NewExpression, T.MemberExpression, T.TSTypeReference, T.TSQualifiedName]);
+  return usesOf(source, baseOf(constructor)).some(isPassed) || source.ast.body.some(loadsForEffect);
+}
+
+function loadsForEffect(statement: TSESTree.Node): boolean {
+  if (statement.type === T.ImportDeclaration) return statement.specifiers.length === 0;
+  const call = statement.type === T.ExpressionStatement ? statement.expression : undefined;
+  return call?.type === T.CallExpression && lastNameOf(call.callee) === 'require';
 }
 
 /** Whether an object is imported, or is created with settings that may hold code. */

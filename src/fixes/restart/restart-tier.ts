@@ -18,7 +18,8 @@ import {
 import type { FixContext } from '../candidate.js';
 import { allCallsOf } from '../preconditions/known-calls.js';
 import { flowOf } from '../preconditions/object-flow.js';
-import { isExposed, isGivenProducer, mayHaveCallerElsewhere } from '../preconditions/possible-callers.js';
+import { isExposed, isGivenProducer, mayBeCalledByOtherFile } from '../preconditions/possible-callers.js';
+import { isOnlySourceFile } from '../preconditions/unindexed-importers.js';
 import { implementsBegin } from './java-api.js';
 import { isOwnProducer } from './own-producer.js';
 import type { Retry } from './retry.js';
@@ -35,8 +36,12 @@ export function safetyOfRestart(context: FixContext, { begin, send, producer }: 
   const fn = enclosingFunction(send);
   const calls = fn && allCallsOf(context, fn);
   if (!fn || calls?.length) return MAY_BE_RUN;
-  if (mayHaveCallerElsewhere(context, fn)) return HAS_UNSEEN_CALLERS;
+  if (mayBeCalledByOtherFile(context, send)) return HAS_UNSEEN_CALLERS;
   if (!calls) return MAY_BE_RUN; // `setInterval(publish)`
+  if (!isExposed(context, send)) return SAFE;
+
   // A framework can load `export async function POST(request)` by its file's name, but passes no producer.
-  return isGivenProducer(sourceCode, send) || !isExposed(context, send) ? SAFE : MAY_BE_HANDLER;
+  if (!isGivenProducer(sourceCode, send)) return MAY_BE_HANDLER;
+  // A caller needs no import: Nuxt imports `server/utils` by itself, and a container loads `services/*.js`.
+  return isOnlySourceFile(context.location) ? SAFE : HAS_UNSEEN_CALLERS;
 }

@@ -62,6 +62,8 @@ it.each([
   'new withDeadline(producer);',
   'withDeadline(kafka);',
   'withDeadline(Kafka);',
+  '[Kafka].forEach(withDeadline);',
+  "require('deadline/register');",
   "import 'deadline/register';",
   'withDeadline.targets.push(producer);',
   'withDeadline.target = producer;',

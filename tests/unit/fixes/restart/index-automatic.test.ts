@@ -236,6 +236,14 @@ describe('a producer that is a parameter', () => {
     expect(offerFor(code, { 'main.js': '' })).toBe(RESTARTS.otherFile);
   });
 
+  it.each<Files>([
+    { 'jobs.js': "await container.resolve('orders')[job.name](producer, job.data);" },
+    { 'e2e/load.test.js': "import { publish } from '../publish.js';" },
+    { '.gitignore': 'scratch.js', 'scratch.js': "import { publish } from './publish.js';" },
+  ])('may come from a file that neither imports nor names it, or that is not searched: %o', (files) => {
+    expect(offerFor(GIVEN, files)).toBe(RESTARTS.otherFile);
+  });
+
   it("may come from a container if it is the constructor's", () => {
     const code = `export class Orders {
       #producer;
@@ -258,7 +266,7 @@ describe('a producer that is a parameter', () => {
     [{ 'package.json': '{ "main": "./publish" }' }, RESTARTS.otherFile],
     [{ 'package.json': '{}', 'index.js': '' }, RESTARTS.otherFile],
     [{ 'package.json': '{ "main": "dist/api.js" }', 'src/api.ts': '' }, RESTARTS.otherFile],
-    [{ 'index.js': '' }, 'autofix'],
+    [{ 'index.js': '' }, RESTARTS.otherFile],
     [
       { 'package.json': '{ "private": true, "exports": { "./a": { "import": "./publish.js" } } }' },
       RESTARTS.otherFile,
@@ -285,7 +293,7 @@ describe('a producer that is a parameter', () => {
     [`await publish(${NEW}, { topic: 'orders', messages: globalThis.pending });`, RESTARTS.called],
     ["import { onOrder } from './kafka.js'; onOrder(publish);", RESTARTS.shared],
     ['await publish(...globalThis.job);', RESTARTS.shared],
-    ['module.exports = { publish };', 'autofix'],
+    ['module.exports = { publish };', RESTARTS.otherFile],
     ['exports.publish = publish; exports.start = () => globalThis.register(exports);', RESTARTS.shared],
     ["module.exports = { publish }; require('./kafka.js').register(module.exports);", RESTARTS.shared],
   ])('is judged by what its file passes: %s', (call, offer) => {

@@ -34,7 +34,8 @@ const ABORTS_AFTER_FAILED_BEGIN = `export async function refund(record) {
 const BEGIN_IN_TRY = /(try \{)\s+(await producer.beginTransaction\(\);)/;
 
 function summaryOf(other: string, code = PUBLISH): string {
-  const files = { 'publish.js': code, 'kafka.js': KAFKA, 'other.js': other };
+  const isAlone = other === '' && !code.includes('./kafka.js');
+  const files = { 'publish.js': code, ...(!isAlone && { 'kafka.js': KAFKA, 'other.js': other }) };
   const cwd = project({ 'package.json': '{ "private": true }', ...files });
   const [offer] = offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd);
   if (!offer) throw new Error('The resend is not reported');

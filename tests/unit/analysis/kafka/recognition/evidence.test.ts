@@ -146,9 +146,13 @@ consumer.run({ eachMessage: handle });`;
     });
   });
 
+  // With an imported producer, which unknown code has configured, a removal is only suggested.
+  const withGivenProducer = (body: string): string =>
+    handler(body).replace('consumer, producer }', 'consumer }').replace('(record)', '(record, producer)');
+
   it('remove the branch for an abortable error of the abort', () => {
     const program = (branch: string): string =>
-      handler(`
+      withGivenProducer(`
   await producer.send(record);
   try {
     await producer.abortTransaction();
@@ -169,7 +173,7 @@ consumer.run({ eachMessage: handle });`;
   });
 
   it('drop an exception class from the import of an unknown module, and add no line', () => {
-    const code = handler(`
+    const code = withGivenProducer(`
   await producer.send(record);
   try {
     await producer.abortTransaction();
