@@ -71,8 +71,9 @@ function nextSession(
   }
   if (operation === 'init') {
     // Java's client cannot be initialised after a close, but a wrapper may then open another one.
-    if (session.isClosed && profileOf(client).behaviour.reopensByOwnMethod)
+    if (session.isClosed && profileOf(client).behaviour.reopensByOwnMethod) {
       return { ...session, isEscaped: true };
+    }
     return { ...session, setup: session.setup && result === 'success' ? 'initialised' : undefined };
   }
   if (operation === 'begin') return result === 'success' ? openedSession(session, handle, site) : session;

@@ -187,8 +187,9 @@ const testOf = (branch: BranchNode): TSESTree.Node =>
 export const safeDefaultOf = oncePer((context: FixContext): SafeDefault | undefined => {
   const { sourceCode, finding } = context;
   const { node: handler } = finding;
-  if (!profileOf(finding.client).behaviour.followsKipHandling || handler.type !== T.CatchClause)
+  if (!profileOf(finding.client).behaviour.followsKipHandling || handler.type !== T.CatchClause) {
     return undefined;
+  }
   const last = lastBranchOf(context, handler.body);
   if (!last || handler.param?.type !== T.Identifier) return undefined;
 

@@ -40,8 +40,9 @@ export const closedAfterSuccess: Check = ({ interpreter, report, fates }) => {
     operation({ operation, invocation }) {
       // A listener of an event such as 'done' or 'exit' may run only once.
       const repeats = interpreter.entry?.kind !== 'listener';
-      if (operation === 'close' && repeats && isInFinally(invocation))
+      if (operation === 'close' && repeats && isInFinally(invocation)) {
         closingInFinally.add(interpreter.entry);
+      }
     },
     calledUnknown(_callee, { code, site }) {
       if (STOPPING_METHODS.includes(code?.path.at(-1) ?? '')) stops.set(interpreter.entry, site);
@@ -51,8 +52,9 @@ export const closedAfterSuccess: Check = ({ interpreter, report, fates }) => {
       const call = entrySiteOf(site);
       // With node-rdkafka, each call may connect and initialise the closed producer again.
       if (operation === 'init' && profileOf(client).behaviour.canReconnect) verdicts.set(call, undefined);
-      if (operation !== 'begin' || !fates.isAfterSuccess() || !closingInFinally.has(interpreter.entry))
+      if (operation !== 'begin' || !fates.isAfterSuccess() || !closingInFinally.has(interpreter.entry)) {
         return;
+      }
 
       // Unknown code that has made the producer, or has received it since, may have opened it again.
       const isClosed = session.isClosed && !session.isEscaped && creationSiteOf(producer) !== undefined;

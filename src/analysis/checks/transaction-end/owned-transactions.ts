@@ -54,8 +54,9 @@ export class OwnedTransactions {
    */
   noteTest({ sessions }: State, test: Value): void {
     for (const { phase, begin, producer } of sessions) {
-      if (begin && phase === 'open' && ownersOf(test).includes(untyped(producer)))
+      if (begin && phase === 'open' && ownersOf(test).includes(untyped(producer))) {
         this.#endedByWrapper.add(begin);
+      }
     }
   }
 

@@ -18,6 +18,7 @@ export function noteExitCode(interpreter: Interpreter, owner: Value, name: strin
   const { entry, project } = interpreter;
   if (name !== 'exitCode' || !isProcess(owner) || !behaviourOf(entry).repeats) return;
   const modules = [project.linted.file, site.at.file].flatMap((file) => project.modulesNear(file, name));
-  if (modules.every((module) => find(module, 'load', name).length === 0))
+  if (modules.every((module) => find(module, 'load', name).length === 0)) {
     ignoredExitCodesOf(interpreter).add(site);
+  }
 }

@@ -57,8 +57,9 @@ export function styleOf(interpreter: Interpreter, event: ClientCall): CallStyle 
  * there, so that the consequences are not reported too.
  */
 export function hasIgnoredCallback({ client, method, invocation: { args } }: ClientCall): boolean {
-  if (method.style === 'promise' && args.some(isCallable) && !profileOf(client).behaviour.hasAnyCallStyle)
+  if (method.style === 'promise' && args.some(isCallable) && !profileOf(client).behaviour.hasAnyCallStyle) {
     return true;
+  }
   // The callback stands where the client expects options.
   return method.takes?.[0]?.is === 'options' && isCallable(args[0]);
 }

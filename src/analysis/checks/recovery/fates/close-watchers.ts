@@ -122,8 +122,9 @@ export class CloseWatchers {
     if (store) return store.site;
 
     for (const [effect, mask] of this.#effects.get(origin.site) ?? []) {
-      if (overlap(mask, origin.mask) && !this.#nonSignals.has(effect) && !exitCodes.has(effect))
+      if (overlap(mask, origin.mask) && !this.#nonSignals.has(effect) && !exitCodes.has(effect)) {
         return effect;
+      }
     }
     return undefined;
   }
