@@ -31,7 +31,10 @@ export function safetyOfRestart(context: FixContext, { begin, send, producer }: 
   if (implementsBegin(sourceCode)) return IMPLEMENTS_PRODUCER;
   // An added `await` delays the send past a caller's next step, as in `publish(buffer); buffer.length = 0`.
   if (!isAwaited(begin)) return DELAYS_SEND;
-  if (!isOwnProducer(context, flowOf(context, producer))) return SHARES_PRODUCER;
+  const flow = flowOf(context, producer);
+  // Whoever passes a producer to a constructor may pass it to other classes too.
+  const isInjected = flow.mayBeGiven && !isGivenProducer(sourceCode, send);
+  if (isInjected || !isOwnProducer(context, flow)) return SHARES_PRODUCER;
 
   const fn = enclosingFunction(send);
   const calls = fn && allCallsOf(context, fn);

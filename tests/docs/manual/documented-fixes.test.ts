@@ -309,8 +309,8 @@ describe('docs/reference/fixes.md', () => {
   it.each(cells)('says $answer for $autofix with $client', async ({ autofix, client, answer }) => {
     const spelling = SPELLINGS[client];
     const body = spelling && BODIES[autofix]?.(spelling);
-    // In a function that is called, a resend has no other autofix than the restart.
-    const call = autofix === 'Restart the transaction' ? "await publish('a');" : '';
+    // Without a caller, a client that has no restart could get the removal of the resend instead.
+    const call = autofix === 'Restart the transaction' && answer === 'no' ? "await publish('a');" : '';
     const code = `${spelling?.setUp}\nasync function publish(record) { ${body} }\n${call}`;
     const tiers = await tiersOf({ code, language: 'js' }, MAIN_RULES);
 

@@ -251,7 +251,7 @@ describe('a producer that is a parameter', () => {
       async publish(value) { ${retry('this.#producer')} }
     }`;
 
-    expect(offerFor(code, {})).toBe(RESTARTS.handler);
+    expect(offerFor(code, {})).toBe(RESTARTS.shared);
   });
 
   it('may come from its own file through an import', () => {

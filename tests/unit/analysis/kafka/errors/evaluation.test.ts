@@ -48,7 +48,10 @@ it.each([
   ['TransactionAbortableException', true],
   ['TransactionAbortableError', false],
 ])('removes a second abort behind `%s` with an autofix: %s', (name, hasFix) => {
-  const code = aborting(`e.name === '${name}'`, 'await producer.abortTransaction()');
+  // An imported producer, which unknown code has configured, would get only a suggestion.
+  const code = aborting(`e.name === '${name}'`, 'await producer.abortTransaction()')
+    .replace('{ producer, ', '{ ')
+    .replace('drop(record)', 'drop(producer, record)');
 
   expect(messagesOf(code, 'program.js').map(({ messageId, fix }) => [messageId, fix !== undefined])).toEqual([
     ['abortableTest', hasFix],
