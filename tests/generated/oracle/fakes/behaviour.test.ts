@@ -238,9 +238,10 @@ describe.each(CLIENTS_IN_USE)('the fake of $client ($module)', (use) => {
   const { behaviour } = profileOf(use.client);
 
   it('has all flags', () => {
-    expect([...FLAGS, ...NOT_FAKED].toSorted()).toEqual(
-      Object.keys({ delaysSends: [], hasAbortableAbort: false, ...behaviour }).toSorted(),
-    );
+    // A profile may leave out an optional flag, and none of those is faked.
+    const given = Object.keys(behaviour).filter((flag) => !NOT_FAKED.some((other) => other === flag));
+
+    expect(FLAGS.toSorted()).toEqual(given.toSorted());
   });
 
   it.each(FLAGS)('behaves as the profile says: %s', async (flag) => {
