@@ -86,19 +86,20 @@ describe('the types', () => {
       // The examples get a repository of their own, because a project with kafkajs gets no restart.
       const folder = path.join(project.folder, 'examples');
       await mkdir(path.join(folder, '.git'), { recursive: true });
-      const files = changes.map((_, index) => path.join(folder, `example-${index}.js`));
+      // They share one file, because an exported function is restarted only in a project's only source file.
+      const file = path.join(folder, 'orders.js');
       const configuration =
         "import plugin from 'eslint-plugin-kafka-transactions';\nexport default [plugin.configs.recommended];";
       await writeFile(path.join(project.folder, 'readme.config.mjs'), configuration);
-      await Promise.all(files.map((file, index) => writeFile(file, changes[index]?.before ?? '')));
-      const names = files.map((file) => path.relative(project.folder, file)).join(' ');
-      const texts = (): Promise<string[]> => Promise.all(files.map((file) => readFile(file, 'utf8')));
+      await writeFile(file, changes.map(({ before }) => before).join('\n'));
+      const name = path.relative(project.folder, file);
+      const text = (): Promise<string> => readFile(file, 'utf8');
 
-      await run(`${BIN}eslint --config readme.config.mjs --fix ${names}`, project.folder);
-      expect(await texts()).toEqual([changes[0]?.after, changes[1]?.after, changes[2]?.before]);
+      await run(`${BIN}eslint --config readme.config.mjs --fix ${name}`, project.folder);
+      expect(await text()).toBe([changes[0]?.after, changes[1]?.after, changes[2]?.before].join('\n'));
 
-      await succeeds(`${BIN}kafka-transactions check --fix --unsafe-fixes ${names}`, project.folder);
-      expect(await texts()).toEqual(changes.map(({ after }) => after));
+      await succeeds(`${BIN}kafka-transactions check --fix --unsafe-fixes ${name}`, project.folder);
+      expect(await text()).toBe(changes.map(({ after }) => after).join('\n'));
     },
     SLOW,
   );
