@@ -10,12 +10,13 @@ import { codeFilesBelow } from '../../analysis/project/code-files.js';
 import { scanFile } from '../../analysis/project/file-scan.js';
 import { loadLibrary } from '../../analysis/project/load-library.js';
 import { perSnapshot } from '../../analysis/project/snapshot.js';
-import { isFile, isInside, readSource } from '../../analysis/project/file-system.js';
+import { foldersUpTo, isFile, isInside, readSource } from '../../analysis/project/file-system.js';
 import { stringsOf } from '../../analysis/project/resolution/config-file.js';
 import {
   dependenciesIn,
   manifestIn,
   packageFolderOf,
+  runTimeDependenciesIn,
   splitSpecifier,
 } from '../../analysis/project/resolution/manifest.js';
 import { resolveSpecifier } from '../../analysis/project/resolution/resolver.js';
@@ -132,6 +133,15 @@ export function isOnlySourceFile({ file, root }: FileLocation): boolean {
     absolute: true,
     ignore: '**/node_modules',
   }).some(isOther);
+}
+
+/**
+ * Whether a file's package has a run-time dependency, which could load the file and call its exports. ESLint
+ * and its plugins do not count, since `npm install` without `--save-dev` lists them there too.
+ */
+export function mayBeLoadedByDependency({ file, root }: FileLocation): boolean {
+  const names = [...foldersUpTo(dirname(file), root)].flatMap(runTimeDependenciesIn);
+  return isFile(file) && names.some((name) => !name.includes('eslint'));
 }
 
 /** The paths in an `exports` map, for all its subpaths and conditions. */

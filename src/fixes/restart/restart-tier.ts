@@ -19,7 +19,7 @@ import type { FixContext } from '../candidate.js';
 import { allCallsOf } from '../preconditions/known-calls.js';
 import { flowOf } from '../preconditions/object-flow.js';
 import { isExposed, isGivenProducer, mayBeCalledByOtherFile } from '../preconditions/possible-callers.js';
-import { isOnlySourceFile } from '../preconditions/unindexed-importers.js';
+import { isOnlySourceFile, mayBeLoadedByDependency } from '../preconditions/unindexed-importers.js';
 import { implementsBegin } from './java-api.js';
 import { isOwnProducer } from './own-producer.js';
 import type { Retry } from './retry.js';
@@ -45,6 +45,7 @@ export function safetyOfRestart(context: FixContext, { begin, send, producer }: 
 
   // A framework can load `export async function POST(request)` by its file's name, but passes no producer.
   if (!isGivenProducer(sourceCode, send)) return MAY_BE_HANDLER;
+  if (mayBeLoadedByDependency(context.location)) return HAS_UNSEEN_CALLERS;
   // A caller needs no import: Nuxt imports `server/utils` by itself, and a container loads `services/*.js`.
   return isOnlySourceFile(context.location) ? SAFE : HAS_UNSEEN_CALLERS;
 }

@@ -39,8 +39,10 @@ export const dependenciesIn = perSnapshot(
     ),
 );
 
-export const hasRunTimeDependencies = (folder: string): boolean =>
-  RUN_TIME_FIELDS.some((field) => Object.keys(fieldsOf(manifestIn(folder)?.[field]) ?? {}).length > 0);
+export const runTimeDependenciesIn = (folder: string): string[] =>
+  RUN_TIME_FIELDS.flatMap((field) => Object.keys(fieldsOf(manifestIn(folder)?.[field]) ?? {}));
+
+export const hasRunTimeDependencies = (folder: string): boolean => runTimeDependenciesIn(folder).length > 0;
 
 /** The major version of a version, or of a range that allows only one. */
 export function majorVersionOf(range: unknown): number | undefined {

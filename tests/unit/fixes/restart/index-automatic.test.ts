@@ -9,6 +9,7 @@ import { EXPORTED_RESEND, offersOf, RESTARTS } from '../../../harness/offered.js
 type Files = Readonly<Record<string, string>>;
 
 const MANIFEST = '{ "private": true, "dependencies": { "java-kafka": "1.0.0" } }';
+const NO_DEPENDENCIES = { 'package.json': '{ "private": true }' };
 const IMPORTER = { 'main.js': "import './publish.js';" };
 const IMPORT = "import { Kafka, KafkaProducer, createProducer, getProducer } from 'java-kafka';";
 const NEW = "new KafkaProducer({ 'transactional.id': 'orders' })";
@@ -199,8 +200,8 @@ describe("the file's other calls on the producer", () => {
 
 describe('a producer that is a parameter', () => {
   it('is restarted automatically if no other file may load this one', () => {
-    expect(offerFor(GIVEN, {})).toBe('autofix');
-    expect(offerFor(GIVEN.replace('function publish', 'function send'), {})).toBe('autofix');
+    expect(offerFor(GIVEN, NO_DEPENDENCIES)).toBe('autofix');
+    expect(offerFor(GIVEN.replace('function publish', 'function send'), NO_DEPENDENCIES)).toBe('autofix');
     expect(offerFor(GIVEN, IMPORTER)).toBe(RESTARTS.shared);
     expect(offerFor(GIVEN, { 'load.js': 'await import(process.argv[2]);' })).toBe(RESTARTS.shared);
     expect(offerFor(GIVEN, { 'package.json': '{ "exports": "./publish.js" }' })).toBe(RESTARTS.shared);
@@ -222,7 +223,7 @@ describe('a producer that is a parameter', () => {
     'export default defineEventHandler(() => publish(producer, record));',
     "const { orders } = await loadModules('*.js'); await orders.publish(producer, record);",
   ])("may come from a file that has only the function's name: %s", (main) => {
-    expect(offerFor(GIVEN, { 'main.js': main })).toBe(RESTARTS.otherFile);
+    expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, 'main.js': main })).toBe(RESTARTS.otherFile);
   });
 
   it.each([
@@ -232,8 +233,8 @@ describe('a producer that is a parameter', () => {
   ])('may come from any other file after `%s`', (line) => {
     const code = `${GIVEN.replace('export ', '')} ${line}`;
 
-    expect(offerFor(code, { 'eslint.config.mjs': '' })).toBe('autofix');
-    expect(offerFor(code, { 'main.js': '' })).toBe(RESTARTS.otherFile);
+    expect(offerFor(code, { ...NO_DEPENDENCIES, 'eslint.config.mjs': '' })).toBe('autofix');
+    expect(offerFor(code, { ...NO_DEPENDENCIES, 'main.js': '' })).toBe(RESTARTS.otherFile);
   });
 
   it.each<Files>([
@@ -241,7 +242,16 @@ describe('a producer that is a parameter', () => {
     { 'e2e/load.test.js': "import { publish } from '../publish.js';" },
     { '.gitignore': 'scratch.js', 'scratch.js': "import { publish } from './publish.js';" },
   ])('may come from a file that neither imports nor names it, or that is not searched: %o', (files) => {
-    expect(offerFor(GIVEN, files)).toBe(RESTARTS.otherFile);
+    expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, ...files })).toBe(RESTARTS.otherFile);
+  });
+
+  it.each([
+    [{ dependencies: { 'java-kafka': '1.0.0', 'job-runtime': '1.0.0' } }, RESTARTS.otherFile],
+    [{ dependencies: { 'job-runtime': '1.0.0' } }, RESTARTS.otherFile],
+    [{ dependencies: { eslint: '9.0.0', 'eslint-plugin-kafka-transactions': '1.5.0' } }, 'autofix'],
+    [{ devDependencies: { prettier: '3.0.0' } }, 'autofix'],
+  ])('may come from a run-time dependency that loads the file: %o', (manifest, offer) => {
+    expect(offerFor(GIVEN, { 'package.json': JSON.stringify(manifest) })).toBe(offer);
   });
 
   it("may come from a container if it is the constructor's", () => {
@@ -255,9 +265,9 @@ describe('a producer that is a parameter', () => {
   });
 
   it('may come from its own file through an import', () => {
-    expect(offerFor(`import * as commands from './publish.js'; ${GIVEN} run(commands);`, {})).toBe(
-      RESTARTS.otherFile,
-    );
+    expect(
+      offerFor(`import * as commands from './publish.js'; ${GIVEN} run(commands);`, NO_DEPENDENCIES),
+    ).toBe(RESTARTS.otherFile);
   });
 
   it.each<[Files, string]>([
@@ -274,7 +284,7 @@ describe('a producer that is a parameter', () => {
     [{ 'package.json': '{ "private": true, "exports": { "./*": "./*.js" } }' }, RESTARTS.otherFile],
     [{ 'main.js': "new Worker('publish.js');" }, RESTARTS.otherFile],
   ])('may come through an entry file, or a file that names this one: %o', (files, offer) => {
-    expect(offerFor(GIVEN, files)).toBe(offer);
+    expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, ...files })).toBe(offer);
   });
 
   it("may come from a file that has the name of an anonymous function's file", () => {
@@ -490,7 +500,7 @@ describe('code after the send in its try', () => {
     }`;
 
   it('may log', () => {
-    expect(offerFor(loop("console.log('sent', JSON.stringify(record));"), {})).toBe('autofix');
+    expect(offerFor(loop("console.log('sent', JSON.stringify(record));"), NO_DEPENDENCIES)).toBe('autofix');
   });
 
   it('makes the restart a suggestion if only its name shows a logger', () => {
