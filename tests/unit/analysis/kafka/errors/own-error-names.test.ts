@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { project } from '../../../../harness/temporary-project.js';
-import { offersOf } from '../../../../harness/offered.js';
+import { offersOf, RESTARTS } from '../../../../harness/offered.js';
 import { messagesOf, rulesIn } from '../../../../harness/lint.js';
 import { RESEND, SECOND_ABORT } from '../../../../harness/main-rules.js';
 
@@ -23,8 +23,8 @@ export async function publish(producer, record) {
 
 const RESTART = 'await producer.abortTransaction(); await producer.beginTransaction();';
 
-function summaryOf(code: string, rule: string): string | undefined {
-  const manifest = '{ "private": true, "dependencies": { "@example/kafka": "1.0.0" } }';
+function summaryOf(code: string, rule: string, field = 'dependencies'): string | undefined {
+  const manifest = JSON.stringify({ private: true, [field]: { '@example/kafka': '1.0.0' } });
   const cwd = project({ 'package.json': manifest, 'publish.js': code });
   return offersOf(code, path.join(cwd, 'publish.js'), new RegExp(rule), cwd)[0]?.summary;
 }
@@ -43,7 +43,7 @@ describe.each([
   it('is a resend that runs, with the restart as its suggestion', () => {
     expect(reportsOn(retrying(test))).toEqual([['handler', false]]);
     expect(summaryOf(retrying(test), RESEND)).toBe(
-      'editor: Abort the transaction and begin a new one before sending again. Check that the producer and the tests of its errors are what their names suggest.',
+      'editor: Abort the transaction and begin a new one before sending again. It is not automatic, because another file may call this function. Check that each attempt sends the same record, that no other code uses the producer meanwhile, and that no caller gives up before the call ends. Check that the producer and the tests of its errors are what their names suggest.',
     );
   });
 
@@ -74,7 +74,10 @@ it.each(['e instanceof TimeoutError', "e.name === 'DatabaseTimeoutError'", "e.na
 );
 
 it('keeps the autofix where the name that decides is the Java one', () => {
-  expect(summaryOf(retrying("e instanceof Error && e.name === 'TimeoutException'"), RESEND)).toBe('autofix');
+  const code = retrying("e instanceof Error && e.name === 'TimeoutException'");
+
+  expect(summaryOf(code, RESEND, 'devDependencies')).toBe('autofix');
+  expect(summaryOf(code, RESEND)).toBe(RESTARTS.otherFile);
 });
 
 it('reads a static predicate by its class', () => {
