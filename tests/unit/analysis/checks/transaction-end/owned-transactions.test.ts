@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { rulesIn } from '../../../../harness/lint.js';
+import { TestProject } from '../../../../harness/linted-project.js';
 import { reportCount } from '../../../../harness/reports.js';
 
 const RULE = 'require-transaction-end';
@@ -82,6 +83,11 @@ it.each([
   ['', '', ['require-transaction-end']],
   ['await transactions.rollback();', '', []],
   ['', 'if (producer.inTransaction) await producer.abortTransaction();', []],
+  // knownMiss: any rollback may be the producer's, and any of its members may be its state.
+  ['await db.rollback();', '', []],
+  ['', 'if (producer.isReady) console.log(record);', []],
+  // knownFalse: unknown code that does not get the producer is not taken to end the transaction.
+  ['', 'await transactions.release();', ['require-transaction-end']],
 ])('judges an early return after `%s`, with `finally { %s }`', (beforeReturn, cleanUp, expected) => {
   const code = `export async function publish(producer, record, transactions) {
     await producer.beginTransaction();
@@ -107,4 +113,18 @@ it("knownFalse: Confluent's transaction is its producer, so storing it is not se
     }`;
 
   expect(rulesIn(code)).toContain(RULE);
+});
+
+it('knownFalse: a function that commits has to abort too, even if its caller does', () => {
+  const project = new TestProject({
+    'stage.js': PRODUCERS.received(`await producer.beginTransaction(); ${SEND}
+      if (!(await verify(input))) return false;
+      ${COMMIT} return true;`),
+    'main.js': `import { publish } from './stage.js';
+      export async function run(producer, input) {
+        if (!(await publish(producer, input))) await producer.abortTransaction();
+      }`,
+  });
+
+  expect(project.lint('stage.js')).toContain(RULE);
 });

@@ -8,6 +8,7 @@ const HELPERS = `import { z } from 'zod';
 export const Order = z.object({ id: z.string() });
 export function validate(input) { if (!input.id) throw new Error('no id'); return input; }
 export const decode = (input) => Order.parse(input);
+export const clone = (input) => JSON.parse(JSON.stringify(input));
 export const trim = (input) => input.id.trim();
 export function topicOf(kind) { if (kind === 'order') return 'orders'; throw new Error('unknown kind'); }`;
 
@@ -18,7 +19,7 @@ function rulesWith(statement: string, others: Files = {}): string[] {
     import qs from 'qs';
     import * as v from 'valibot';
     import { orderSchema } from '@shop/contracts';
-    import { decode, Order, topicOf, trim, validate } from './helpers.js';
+    import { clone, decode, Order, topicOf, trim, validate } from './helpers.js';
     let producer;
     export async function publish(input) {
       let tx;
@@ -56,6 +57,10 @@ it.each([
   "topicOf('order')",
 ])('does not expect `%s` to throw', (statement) => {
   expect(rulesWith(statement)).toEqual([]);
+});
+
+it('knownFalse: a helper is assumed to throw for any input that is not a constant', () => {
+  expect(rulesWith('clone(input)')).toEqual(OPEN);
 });
 
 describe.each(['orderSchema.parse(input)', 'validate(input)'])('an error of `%s`', (statement) => {

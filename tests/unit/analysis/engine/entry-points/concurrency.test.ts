@@ -82,6 +82,7 @@ it("passes a whole batch to sqs-consumer's handleMessageBatch", () => {
 it.each([
   ['9.0.3', 'teamSize: 5, teamConcurrency: 5', [RULE]],
   ['9.0.3', 'teamSize: 5', []],
+  ['9.0.3', 'teamSize: 5, teamRefill: true', []], // knownMiss: `teamRefill` is not read
   ['9.0.3', 'teamConcurrency: 5', []],
   ['10.4.2', 'teamSize: 5, teamConcurrency: 5', []],
 ])('reads the teams of pg-boss %s with %s', (version, options, expected) => {
@@ -105,6 +106,13 @@ describe('amqplib', () => {
 
   it.each(['1', 'Number(process.env.COUNT)'])('does not overlap after prefetch(%s)', (count) => {
     expect(messagesOn(`${CHANNEL} await channel.prefetch(${count}); ${CONSUME}`)).toEqual([]);
+  });
+
+  it('knownMiss: takes `prefetch(1)` for a limit although `noAck` turns it off', () => {
+    const consume = "await channel.consume('q', publish, { noAck: true });";
+
+    expect(messagesOn(`${CHANNEL} ${consume}`)).toHaveLength(1);
+    expect(messagesOn(`${CHANNEL} await channel.prefetch(1); ${consume}`)).toEqual([]);
   });
 
   it('does not know the count of a channel that it receives', () => {

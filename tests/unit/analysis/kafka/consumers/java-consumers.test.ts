@@ -136,3 +136,35 @@ it("accepts the commit of a second consumer, such as a control topic's", () => {
 
   expect(rulesIn(code)).toEqual([]);
 });
+
+it('knownFalse: a setting that a method of unknown code replaces keeps its first value', () => {
+  const consumer = `new KafkaConsumer((() => {
+    const settings = new connection.Properties({ 'enable.auto.commit': 'true' });
+    settings.put('enable.auto.commit', 'false');
+    return settings;
+  })())`;
+
+  expect(copier('acme-kafka', { consumer }).lint('main.js')).toEqual(['no-consumer-auto-commit']);
+});
+
+it('knownFalse: a consumer that advances only after the commit is asked to rewind', () => {
+  const changes = { rewind: '', afterCommit: 'consumer.position = records.end;' };
+  const poll = "return await sidecar.call('fetch', this.position);";
+
+  expect(copier('./client.js', { ...changes, poll }).lint('main.js')).toEqual(['require-rewind-after-abort']);
+});
+
+it('knownFalse: two calls of a method that tells the mode may have different results', () => {
+  const code = `export async function run(producer, consumer, config) {
+    const records = await consumer.poll(100);
+    if (config.isTransactional()) await producer.beginTransaction();
+    if (config.isTransactional()) {
+      await producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+      await producer.commitTransaction();
+    } else {
+      await consumer.commitSync();
+    }
+  }`;
+
+  expect(rulesIn(code)).toContain('no-operation-outside-transaction');
+});

@@ -313,6 +313,8 @@ describe('a receiver with a begin, a send and a commit', () => {
   it.each([
     ["STOMP's send", BEGIN, "client.send('/queue/a', order)"],
     ['a send to a variable destination', BEGIN, 'client.send(destination, {}, order)'],
+    // knownMiss: a wrapper's `send(topic, value)` looks like STOMP's.
+    ['a send to a topic', BEGIN, "client.send('orders', order)"],
     ['a frame with a destination', BEGIN, 'client.send({ destination, body: order })'],
     [
       "RDS Data's begin",
