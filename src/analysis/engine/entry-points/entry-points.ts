@@ -124,7 +124,7 @@ export class EntryPoints {
       return [value.target, ...value.args].some((part) => this.#isOwnRelevantFunction(state, part, depth));
     }
     if (value.kind !== 'closure') return false;
-    if (value.fn.at.file === module.file ? isRelevant(interpreter, value) : this.#templates.has(value.fn)) {
+    if (value.fn.at.file === module.file ? isRelevant(interpreter, value) : this.#isTemplate(value)) {
       return true;
     }
     const cells = value.fn.depth > 1 && depth > 0 ? capturedCells(interpreter.values, value) : [];
@@ -235,6 +235,10 @@ export class EntryPoints {
     else this.#queue.push(entry);
   }
 
+  #isTemplate(value: Value): boolean {
+    return value.kind === 'closure' && this.#templates.has(value.fn);
+  }
+
   /**
    * Where to report the mistakes of a handler from another file. It is an entry point here only if this file
    * registers it, and so shows that it is called repeatedly, or supplies its error callback. Undefined
@@ -242,7 +246,7 @@ export class EntryPoints {
    */
   #placeOfImportedHandler(state: State, handler: Value, registration: Site): Location | undefined {
     // A base class may register a handler that passes its errors to this module's `onFailure()`.
-    if (handler.kind === 'closure' && this.#templates.has(handler.fn)) {
+    if (this.#isTemplate(handler)) {
       return placeOfErrorCallback(this.interpreter, state, handler, registration);
     }
     if (!isRelevant(this.interpreter, handler) || this.#isOwnRelevantFunction(state, handler)) {
@@ -264,7 +268,13 @@ export class EntryPoints {
     const at = isRepeated ? this.#placeOfImportedHandler(state, value, site) : undefined;
     if (at) {
       publish(interpreter, state, [value]);
-      this.#add({ callee: value, receiver: undefined, at, ...registration });
+      this.#add({
+        callee: value,
+        receiver: undefined,
+        at,
+        isInherited: this.#isTemplate(value),
+        ...registration,
+      });
       return;
     }
 

@@ -134,7 +134,25 @@ describe('an exit code', () => {
   const ONLY_SETS_IT = 'catch (error) { console.error(error); process.exitCode = 1; }';
 
   it('does not recover a job queue', () => {
-    expect(rulesIn(onFirstUse(ONLY_SETS_IT, CALLERS.BullMQ))).toEqual([SWALLOWED]);
+    expect(rulesIn(onFirstUse(ONLY_SETS_IT, CALLERS.BullMQ))).toEqual([REUSE]);
+  });
+
+  it('leaves the report at the next call, where `recommended` only warns', () => {
+    const project = new TestProject({
+      'publisher.js': `${KAFKAJS}
+const producer = make();
+await producer.connect();
+export async function publish(messages) { ${transaction()} }
+export const start = ({ onError }) => setInterval(() => publish([]).catch((error) => onError(error)), 600_000);`,
+      'timer.js': `import { start } from './publisher.js';
+start({ onError(error) { console.error(error); process.exitCode = 1; } });`,
+      'worker.js': `import { Worker } from 'bullmq';
+import { publish } from './publisher.js';
+new Worker('q', async (job) => { try { await publish(job.data); } ${ONLY_SETS_IT} });`,
+    });
+
+    expect(project.lint('timer.js')).toEqual([REUSE]);
+    expect(project.lint('worker.js')).toEqual([REUSE]);
   });
 
   it('does not recover a consumer whose base class passes its errors to the subclass', () => {
