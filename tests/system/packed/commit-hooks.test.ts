@@ -192,11 +192,12 @@ describe('husky with lint-staged', () => {
         [await run(`${BIN}eslint .`, folder), await run(CHECK, folder), await commit()].map(
           ({ status }) => status,
         );
-      // Only the setting reveals the old mistake, and `strict` would record another.
+      // Only the setting reveals the mistake behind the wrapper, and `strict` would record another.
       const settings =
         "{ settings: { 'kafka-transactions': { modules: { '@acme/kafka': 'kafkajs' } } } },\n];";
       await write('eslint.config.js', (await read('eslint.config.js')).replace(/\];\n$/, settings));
-      await write('src/old.ts', (await fixable()).replace("'kafkajs'", "'@acme/kafka'"));
+      await write('src/old.ts', await fixable());
+      await write('src/wrapped.ts', (await fixable()).replace("'kafkajs'", "'@acme/kafka'"));
       await write('src/unsafe.js', (await read('src/publish.js')).replace(', idempotent: true', ''));
 
       const refused = await run(`${BIN}kafka-transactions check --suppress-all`, folder);
@@ -205,7 +206,7 @@ describe('husky with lint-staged', () => {
         /`(npx --no -- kafka-transactions check .*?)`/.exec(refused.stderr)?.[1] ?? 'false',
         folder,
       );
-      expect(await read('eslint-suppressions.json')).toContain('no-abortable-handling-around-abort');
+      expect(await read('eslint-suppressions.json')).toContain('src/wrapped.ts');
       await succeeds(`${BIN}eslint . && git add -A && git commit --no-verify -m baseline`, folder);
 
       const comment = '// eslint-disable-next-line kafka-transactions/require-transaction-end -- reviewed';
