@@ -71,7 +71,8 @@ export class OwnedTransactions {
   isOwned(begin: Site, producer: Value, exit: State): boolean {
     if (!this.#committed.has(begin)) return false;
     if (this.#endedWithoutBegin.has(producer) || this.#endedByWrapper.has(begin)) return false;
-    if (exit.isOnSuccessPath) return true;
+    // Without a `return`, the path may be impossible: `if (!context.hasFailed) await commit();`
+    if (exit.isOnSuccessPath) return exit.lastReturn !== undefined;
 
     // An error tells the caller to end the transaction, as in `publish(producer).catch(abort)`. But a caller
     // has no such handler if the function ends the transaction after every failed send.

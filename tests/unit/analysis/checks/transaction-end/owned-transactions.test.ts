@@ -32,7 +32,7 @@ const countsFor = (afterBegin: string, beforeBegin = ''): number[] =>
 
 it.each([
   ['an early return', `if (!input) return; ${SEND} ${COMMIT}`],
-  ['a commit that depends on a test', `${SEND} if (input.isLast) ${COMMIT}`],
+  ['a return in place of the commit', `${SEND} if (!input.isLast) return; ${COMMIT}`],
   ['a throw before the `try` that aborts', `if (!input) throw new Error('empty'); ${ABORTING}`],
   ['a `parse()` before the `try` that aborts', `orderSchema.parse(input); ${ABORTING}`],
 ])('reports %s, whoever holds the producer', (_, afterBegin) => {
@@ -68,12 +68,27 @@ it.each([
   expect(countsFor(afterBegin)).toEqual([0, 0, 0]);
 });
 
+it('accepts a commit that depends on a flag, which the abort sets', () => {
+  const body = `try { ${SEND} } catch (error) {
+      if (error.name !== 'TransactionAbortableException') throw error;
+      await producer.abortTransaction();
+      input.hasFailed = true;
+    }
+    if (!input.hasFailed) ${COMMIT}`;
+
+  expect(countsFor(body)).toEqual([0, 0, 0]);
+});
+
+it('knownMiss: a commit that depends on any other test looks the same', () => {
+  expect(countsFor(`${SEND} if (input.isLast) ${COMMIT}`)).toEqual([0, 0, 0]);
+});
+
 it('accepts a transaction that spans several calls', () => {
-  expect(countsFor(`${SEND} if (input.isLast) ${COMMIT}`, 'if (input.isFirst)')).toEqual([0, 0, 0]);
+  expect(countsFor(`${SEND} if (!input.isLast) return; ${COMMIT}`, 'if (input.isFirst)')).toEqual([0, 0, 0]);
 });
 
 it('accepts a transaction that another method may commit', () => {
-  const code = `${PRODUCERS.exported(`await producer.beginTransaction(); ${SEND} if (input.isLast) ${COMMIT}`)}
+  const code = `${PRODUCERS.exported(`await producer.beginTransaction(); ${SEND} if (!input.isLast) return; ${COMMIT}`)}
     export async function flush() { ${COMMIT} }`;
 
   expect(reportCount(RULE, code)).toBe(0);
