@@ -52,13 +52,8 @@ describe.each(Object.entries(CALLERS))('under %s', (_name, caller) => {
 describe('a close after each success', () => {
   const ALWAYS_CLOSES = 'catch { process.exit(1); } finally { await producer?.disconnect(); }';
 
-  it.each(['BullMQ', 'node-cron', 'a message pattern'] as const)('is reported under %s', (caller) => {
-    expect(rulesIn(onFirstUse(ALWAYS_CLOSES, CALLERS[caller]), 'program.ts')).toEqual([REUSE]);
-  });
-
-  // A listener may run only once, and amqplib's handler with `prefetch(1)` counts as one.
-  it('knownMiss: is not reported under amqplib', () => {
-    expect(rulesIn(onFirstUse(ALWAYS_CLOSES, CALLERS.amqplib))).toEqual([]);
+  it.each(Object.entries(CALLERS))('is reported under %s', (_name, caller) => {
+    expect(rulesIn(onFirstUse(ALWAYS_CLOSES, caller), 'program.ts')).toEqual([REUSE]);
   });
 
   it('has its own message', () => {

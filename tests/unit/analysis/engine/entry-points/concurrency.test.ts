@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
+import { lint, rulesIn } from '../../../../harness/lint.js';
 import { TestProject } from '../../../../harness/linted-project.js';
 import { KAFKAJS, transaction } from '../../../../harness/twins.js';
 
@@ -133,6 +133,18 @@ describe('amqplib', () => {
 
 const GRPC = "import * as grpc from '@grpc/grpc-js'; const server = new grpc.Server();";
 const SOCKET_IO = "import { Server } from 'socket.io'; const io = new Server(3000);";
+
+it.each([
+  ['amqplib', `${CHANNEL} await channel.prefetch(1); ${CONSUME}`],
+  [
+    'gRPC',
+    `${GRPC} server.addService(definition, { place: async (call) => { await publish(call.request); } });`,
+  ],
+])('accepts a handler of %s whose rejection ends the process', (_name, server) => {
+  const rejecting = PUBLISHER.replace('catch { process.exit(1); }', 'finally { metrics.count(); }');
+
+  expect(rulesIn(`${rejecting}\n${server}`).filter((rule) => rule !== RULE)).toEqual([]);
+});
 
 /** Servers whose handlers always overlap. */
 const SERVERS = {
