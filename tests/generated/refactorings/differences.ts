@@ -6,6 +6,10 @@ interface Difference {
 
 /** The known limits of the analysis: the programs whose findings a change alters. */
 export const DIFFERENCES: Readonly<Record<string, Difference>> = {
+  'correct/java-api/class-in-the-chain-of-causes.ts': {
+    changes: { 'imported helpers named like loggers': '+futile-retry +unguarded-abort' },
+    cause: "False reports: an imported test of the error that has a logger's name is not executed.",
+  },
   'correct/libraries/crop-yields-async-retry-bail-kafkajs.ts': {
     changes: { 'normalise-error': '+left-open' },
     cause: 'The promise of async-retry is taken to reject although a later attempt has opened a transaction.',
