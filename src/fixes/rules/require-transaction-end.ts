@@ -37,7 +37,7 @@ export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
   const owner = enclosingFunction(context.finding.call) ?? context.sourceCode.ast;
   if (context.reported.some(({ kind, node }) => kind === 'floating' && contains(owner, node))) return [];
   const begin = beginningOf(context);
-  if (!begin) return [];
+  if (!begin || wouldSkipRecords(context)) return [];
   const attempt = enclosingTry(begin.statement);
   // If an outer variable has the same name, the `catch` probably aborts that one. Moving the begin would
   // declare the name twice.
@@ -46,6 +46,15 @@ export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
   return movedBegin.length > 0
     ? movedBegin
     : [...abortBeforeExits(context, begin), ...wrappedInTry(context, begin)];
+}
+
+/**
+ * Whether a handler goes on to the next begin after an error, with a producer that an abort repairs. That
+ * begin fails now. After the abort it would succeed, and a cursor or an offset would pass the failed records.
+ */
+function wouldSkipRecords({ finding: { detail, failure, client } }: FixContext): boolean {
+  const isRepairedByAbort = profileOf(client).behaviour.followsKipHandling === true;
+  return detail === 'again' && failure !== undefined && isRepairedByAbort;
 }
 
 /**

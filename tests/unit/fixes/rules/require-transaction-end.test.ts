@@ -255,5 +255,24 @@ export async function publish(messages) {
 `),
       errors: [{ messageId: 'throws' }],
     },
+    {
+      name: "offers no abort that would let a loop with the Java client's API skip the failed row",
+      code: `
+export async function relay(producer, rows) {
+  for (const row of rows) {
+    try {
+      await producer.beginTransaction();
+      await producer.send({ topic: 'orders', value: row.value });
+      await producer.commitTransaction();
+      await saveCursor(row.id);
+    } catch (error) {
+      if (!(error instanceof TransactionAbortableException)) throw error;
+      console.warn(error);
+    }
+  }
+}
+`,
+      errors: [{ messageId: 'againAfterError', suggestions: [] }, { messageId: 'refusedCommit' }],
+    },
   ],
 });
