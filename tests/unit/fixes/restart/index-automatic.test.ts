@@ -254,6 +254,12 @@ describe('a producer that is a parameter', () => {
     expect(offerFor(GIVEN, { 'package.json': JSON.stringify(manifest) })).toBe(offer);
   });
 
+  it('knownMiss: is not looked for in a file that is named like a configuration', () => {
+    const tasks = 'export default { run: (context) => context.publish(context.producer, {}) };';
+
+    expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, 'tasks.config.js': tasks })).toBe('autofix');
+  });
+
   it("may come from a container if it is the constructor's", () => {
     const code = `export class Orders {
       #producer;

@@ -83,6 +83,10 @@ it('knownMiss: a commit that depends on any other test looks the same', () => {
   expect(countsFor(`${SEND} if (input.isLast) ${COMMIT}`)).toEqual([0, 0, 0]);
 });
 
+it('knownFalse: a `return` after such a commit is taken for an early one', () => {
+  expect(countsFor(`${SEND} if (!input.hasFailed) ${COMMIT} return input.id;`)).toEqual([1, 1, 1]);
+});
+
 it('accepts a transaction that spans several calls', () => {
   expect(countsFor(`${SEND} if (!input.isLast) return; ${COMMIT}`, 'if (input.isFirst)')).toEqual([0, 0, 0]);
 });

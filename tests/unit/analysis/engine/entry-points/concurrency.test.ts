@@ -146,6 +146,13 @@ it.each([
   expect(rulesIn(`${rejecting}\n${server}`).filter((rule) => rule !== RULE)).toEqual([]);
 });
 
+it("knownMiss: a listener that logs unhandled rejections is not seen to keep amqplib's consumer running", () => {
+  const rejecting = PUBLISHER.replace('catch { process.exit(1); }', 'finally { metrics.count(); }');
+  const survives = "process.on('unhandledRejection', (error) => console.error(error));";
+
+  expect(rulesIn(`${rejecting}\n${CHANNEL} await channel.prefetch(1); ${survives} ${CONSUME}`)).toEqual([]);
+});
+
 /** Servers whose handlers always overlap. */
 const SERVERS = {
   gRPC: `${GRPC} server.addService(definition, { place: async (call, done) => { await publish(call.request); done(null, {}); } });`,
