@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 883622c4f5dcd193d138cc828370c631c8903788
+    rev: b129fa6cfdfea8fa51a9d844ae0288dd52bff3b3
     hooks:
       - id: kafka-transactions
         args: [--fix]
