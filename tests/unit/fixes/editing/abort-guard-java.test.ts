@@ -66,7 +66,7 @@ describe('an added abort', () => {
     expect(addedAbortIn(looping(type, ': Link'))).toBe('cancelTransaction');
   });
 
-  it('throws both errors in the `catch` that the fix writes', () => {
+  it('is not offered if the caller goes on to its next record', () => {
     const code = `import { KafkaProducer } from 'java-kafka';
 const producer = new KafkaProducer({ 'transactional.id': 'orders' });
 await producer.initTransactions();
@@ -76,6 +76,21 @@ async function publish(record) {
   await producer.commitTransaction();
 }
 for (const value of process.argv) await publish({ topic: 'orders', value }).catch(console.error);`;
+
+    expect(offersOf(code, 'app.js', /transaction-end/)[0]?.output).toBe(code);
+  });
+
+  it('throws both errors in the `catch` that the fix writes', () => {
+    const code = `export async function publish(producer, input) {
+  await producer.beginTransaction();
+  const record = orderSchema.parse(input);
+  await producer.send(record).catch(async (failure) => {
+    await producer.abortTransaction().catch(() => process.exit(1));
+    await producer.close();
+    throw failure;
+  });
+  await producer.commitTransaction();
+}`;
 
     expect(offersOf(code, 'app.js', /transaction-end/)[0]?.output).toContain(`  } catch (error) {
     await producer.abortTransaction().catch((abortError) => {
