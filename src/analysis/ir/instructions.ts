@@ -230,8 +230,8 @@ export interface Decorator extends Import {
   readonly argumentPaths: readonly (readonly string[])[];
   /** Its first argument, if that is a string or a list of strings. */
   readonly texts: readonly string[];
-  /** The options that are number literals, as in `@Process({ concurrency: 5 })`. */
-  readonly numbers: ReadonlyMap<string, number>;
+  /** Its options, each with its value if that is a literal, as in `@Process({ concurrency: 5 })`. */
+  readonly options: ReadonlyMap<string, unknown>;
 }
 
 export interface IrModule {

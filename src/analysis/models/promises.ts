@@ -44,7 +44,7 @@ async function all(promises) {
   let failure;
   for (const promise of promises) {
     try {
-      values.push(await waitedFor(promise));
+      append(values, await waitedFor(promise));
     } catch (reason) {
       failure ??= { reason };
     }

@@ -9,6 +9,7 @@ import { PREFETCH, type JobQueue } from '../../project/job-queues.js';
 import { find, nodesOf, type Node } from '../../project/references.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
 import { asWritten } from '../objects/overrides.js';
+import { supervisorOf } from './workers.js';
 
 const isAboveOne = (limit: unknown): boolean => typeof limit === 'number' && limit > 1;
 
@@ -54,12 +55,16 @@ function prefetchCounts({ project }: Interpreter): unknown[] {
   );
 }
 
+const NO_EVENT = /^$/;
+
 /** A channel delivers without a limit, unless it has a prefetch count. */
-function deliversSeveral(interpreter: Interpreter, { receiver }: Invocation): boolean {
+function deliversSeveral(interpreter: Interpreter, call: Invocation): boolean {
   const counts = prefetchCounts(interpreter);
-  // A channel that is known only by its type may come from a package that has set its count.
-  if (counts.length === 0) return /\.create\w*Channel\(\)$/.test(libraryNameOf(receiver) ?? '');
-  return counts.every(isAboveOne);
+  if (counts.length > 0) return counts.every(isAboveOne);
+
+  // A package may set the count of a channel that it has made, or that it gets: `await configure(channel)`.
+  const channel = libraryNameOf(call.receiver) ?? '';
+  return /\.create\w*Channel\(\)$/.test(channel) && !supervisorOf(interpreter, channel, call, NO_EVENT);
 }
 
 /**
@@ -84,8 +89,8 @@ export function concurrencyOfCall(
 /** The setting that lets jobs overlap in a decorator such as `@Processor('orders', { concurrency: 10 })`. */
 export function concurrencyOfDecorator(
   queue: JobQueue,
-  { numbers }: Decorator,
+  { options }: Decorator,
   file: string,
 ): string | undefined {
-  return optionAboveOne(queue, file, (option) => [numbers.get(option)]);
+  return optionAboveOne(queue, file, (option) => [options.get(option)]);
 }

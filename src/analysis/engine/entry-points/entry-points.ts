@@ -31,7 +31,8 @@ import { cellOf, closureIn } from '../objects/variables.js';
 import { hasUnknownBase, isPlatformHandler, isSupervised } from './workers.js';
 import type { Wiring } from './wiring.js';
 import { placeOfErrorCallback } from './error-callbacks.js';
-import { instructionsOf, isConstructorFunction } from '../../ir/uses.js';
+import { looksLikeProducer } from '../../name-guesses/clients.js';
+import { calleeNameOf, instructionsOf, isConstructorFunction } from '../../ir/uses.js';
 
 /** How many wrappers around a function of this module are looked through. */
 const MAX_WRAPPERS = 3;
@@ -40,6 +41,11 @@ function closureOf(value: Value): Closure | undefined {
   if (value.kind === 'bound') return closureOf(value.target);
   return value.kind === 'closure' ? value : undefined;
 }
+
+/** Whether NestJS creates a class for each request or job (`scope`), and each instance makes a producer. */
+const hasProducerPerCall = (constructor: IrFunction): boolean =>
+  constructor.decorators.some(({ options }) => options.has('scope')) &&
+  instructionsOf([constructor], 'call').some((call) => looksLikeProducer(calleeNameOf(call)));
 
 export class EntryPoints {
   readonly #queue: Entry[] = [];
@@ -164,7 +170,7 @@ export class EntryPoints {
       return ofClass.includes(decorator) ? `${name}().${method}` : name;
     };
     const registering = [...decorators, ...ofClass].find((each) => models.entryKindOf(nameOf(each), at.file));
-    if (!registering) return undefined;
+    if (!registering || (owner?.kind === 'closure' && hasProducerPerCall(owner.fn))) return undefined;
 
     const registrar = nameOf(registering);
     const kind = models.entryKindOf(registrar, at.file);

@@ -121,7 +121,14 @@ async function enqueue(task, options) {
   } else {
     result = callInTurn(task, {});
   }
-  return await (mayTimeOut ? pTimeout(result, isQuiet(this, options) ? { message: false } : {}) : result);
+  if (mayTimeOut) result = pTimeout(result, isQuiet(this, options) ? { message: false } : {});
+  if (!hasActiveListener(this, 'error')) return await result;
+  try {
+    return await result;
+  } catch (error) {
+    this.emit('error', error);
+    throw error;
+  }
 }
 function enqueueAll(tasks, options) {
   return Promise.all(tasks.map((task) => enqueue.call(this, task, options)));

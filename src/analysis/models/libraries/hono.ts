@@ -11,6 +11,8 @@ function Hono(options) {
 }
 function createFactory(init) {
   return {
+    // Any other method, such as defineMiddleware(), is unknown code.
+    ...libraryValue('hono/factory:Factory'),
     createApp(options) {
       const app = Hono(options);
       init?.initApp?.(app);
