@@ -10,10 +10,11 @@
  *   await consumer.run({ eachMessage: transactWithOffsets, autoCommit: false });
  */
 import { profileOf, type ClientId } from '../../../clients/index.js';
+import { AUTO_COMMIT_KEY } from '../../../clients/java-methods.js';
 import { addTo } from '../../../support/multimap.js';
 import { reachable } from '../../domain/reachability.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
+import { constantTextOf, type Value } from '../../domain/values.js';
 import { consumerPolledBy } from '../../kafka/consumers/polled-consumers.js';
 import { sourceValueOf } from '../../engine/calls/reached-code.js';
 import { sourcesIn } from '../../kafka/consumers/batches.js';
@@ -135,6 +136,10 @@ export const autoCommit: Check = ({ interpreter, report }) => {
       if (method === undefined) applySetting(consumer, setting, place);
     },
     calledUnknown(callee, call) {
+      // What was taken for a consumer may hold its settings: `properties.put('enable.auto.commit', false)`.
+      const isChanged = constantTextOf(call.args[0]) === AUTO_COMMIT_KEY;
+      for (const consumer of isChanged ? consumers.values() : []) consumer.isExempt = true;
+
       const polled = consumerPolledBy(callee, call);
       if (polled) addTo(polledByEntry, entrySiteOf(call.site), polled);
     },

@@ -77,6 +77,8 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
    * enough, since the others may have had nothing to rewind.
    */
   const remedied = new Map<Site, bigint>();
+  /** The project's own consumer advances only after a commit: `consumer.position = records.end`. */
+  let advancesAfterCommit = false;
 
   function noteRemedied({ origins }: ErrorRecord): void {
     for (const { site, mask } of origins) remedied.set(site, (remedied.get(site) ?? 0n) | mask);
@@ -139,9 +141,12 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
       batches.noteElement(state, value, target, site);
       // The project's own consumer may rewind with a number: `this.position = this.committed`.
       const isOnConsumer = isConsumer(interpreter, target);
+      advancesAfterCommit ||=
+        isOnConsumer && state.isOnSuccessPath && state.sessions.some(({ phase }) => phase === 'committed');
       if (!isCount(value) || state.get(target)?.keys || isOnConsumer) notePossibleRemedy(state);
     },
     finish() {
+      if (advancesAfterCommit) return;
       for (const { origin, abort, loop } of suspects) {
         const sent = offsets.get(origin.begin);
         if (!sent || !origin.handler) continue; // the transaction has no offsets, or no handler went on

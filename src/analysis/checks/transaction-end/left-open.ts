@@ -59,7 +59,7 @@ const isOpen = (state: State, session: Session): boolean =>
 interface OpenOnProducer {
   readonly report: CheckReport;
   readonly producer: Value;
-  readonly state: State;
+  readonly exit: Exit;
   /** The path has stored the producer where other code can read it. */
   readonly isStored: boolean;
 }
@@ -103,7 +103,8 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     };
   }
 
-  function noteOpenAtExit({ state, kind, entry }: Exit, session: Session, isStored: boolean): void {
+  function noteOpenAtExit(exit: Exit, session: Session, isStored: boolean): void {
+    const { state, kind, entry } = exit;
     const [error] = state.errors;
     const described =
       kind === 'throw'
@@ -113,13 +114,14 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
 
     const found = { ...described, endsScript: entry.kind === 'module' };
     const { producer, handle } = session;
-    if (handle === producer) onProducers.push({ report: found, producer, state: state.fork(), isStored });
+    if (handle === producer)
+      onProducers.push({ report: found, producer, exit: { ...exit, state: state.fork() }, isStored });
     else if (!isStored) reports.push(found);
   }
 
   /** Whether other files can reach the producer, or another function of this file may end its transaction. */
-  function mayBeEndedElsewhere({ report: found, producer, state, isStored }: OpenOnProducer): boolean {
-    if (owned.isOwned(found.call, producer, state)) return false;
+  function mayBeEndedElsewhere({ report: found, producer, exit, isStored }: OpenOnProducer): boolean {
+    if (owned.isOwned(found.call, producer, exit)) return false;
     if (isStored) return true;
     // A wrapper may have other methods that end a transaction, as in `finally { await producer.destroy(); }`.
     if (isInferredCreation(producer)) return true;
@@ -130,15 +132,18 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     if (elsewhere?.has('close') && !withHandle.has(found.call)) return true;
     if (elsewhere?.has('abort')) return true; // as in a `rollBack()` method
     // A transaction that has failed needs an abort, so one on any path counts. Any other needs a commit.
-    return state.errors.length > 0 ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
+    return exit.state.errors.length > 0 ? abortedAfterBegin.has(producer) : elsewhere?.has('commit') === true;
   }
 
   return {
     branched(state, test) {
       owned.noteTest(state, test);
     },
-    calledUnknown(_callee, call) {
-      owned.noteUnknownCall(call);
+    calledUnknown(callee, call) {
+      owned.noteUnknownCall(callee, call);
+    },
+    retained(state, value) {
+      if (state.sessions.some(({ handle }) => handle === value)) owned.noteEffect(state);
     },
     operation(event) {
       const { state, site, operation, session, producer, call, method, invocation } = event;

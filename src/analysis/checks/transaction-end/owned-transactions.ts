@@ -8,17 +8,21 @@
  */
 import { isAbortName } from '../../../clients/java-methods.js';
 import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { ownersOf, untyped, type Value } from '../../domain/values.js';
-import type { Invocation } from '../../engine/interpreter.js';
+import type { Fact, State } from '../../domain/state.js';
+import { isNullish, ownersOf, untyped, type Value } from '../../domain/values.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
+import { isOnRequest } from '../../engine/entry-points/invoke.js';
+import type { Exit, Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { looksLikeProducerRecovery } from '../../name-guesses/recovery.js';
+import { isBefore } from '../queries/report-sites.js';
 
 const hasFailedSend = ({ errors }: State): boolean => errors.some(({ table }) => table?.operation === 'send');
 
 /** Its answers are final once all entry points have run. A transaction is identified by its begin. */
 export class OwnedTransactions {
-  readonly #committed = new Set<Site>();
+  /** The last commit of each transaction. */
+  readonly #commits = new Map<Site, Site>();
   readonly #abortedAfterSend = new Set<Site>();
   /** The transactions that a failed send can leave open, so that the callers have to end them. */
   readonly #leftToCallers = new Set<Site>();
@@ -26,20 +30,30 @@ export class OwnedTransactions {
   readonly #endedByWrapper = new Set<Site>();
   /** The producers whose transactions span calls, as with a `flush()` that only commits. */
   readonly #endedWithoutBegin = new Set<Value>();
+  /** The tests after which a path calls unknown code or stores something, while its transaction is open. */
+  readonly #testsBeforeEffect: Fact[] = [];
 
-  noteOperation({ operation, state, session: { begin }, producer }: OperationEvent): void {
+  noteOperation({ operation, state, site, session: { begin }, producer }: OperationEvent): void {
     if (operation !== 'commit' && operation !== 'abort') return;
     if (!begin) {
       if (state.isOnSuccessPath) this.#endedWithoutBegin.add(producer);
     } else if (operation === 'commit') {
-      this.#committed.add(begin);
+      this.#commits.set(begin, site);
     } else if (hasFailedSend(state)) {
       this.#abortedAfterSend.add(begin);
     }
   }
 
-  noteUnknownCall({ state, receiver, code }: Invocation): void {
+  /** Other code may take the transaction over: `if (needsApproval) { pending.set(id, tx); return; }` */
+  noteEffect({ isOnSuccessPath, sessions, facts }: State): void {
+    const test = facts.at(-1);
+    if (test && isOnSuccessPath && sessions.some(({ phase }) => phase === 'open'))
+      this.#testsBeforeEffect.push(test);
+  }
+
+  noteUnknownCall(callee: Value, { state, receiver, code }: Invocation): void {
     if (!state.isOnSuccessPath) return;
+    if (!isOnRequest(callee)) this.noteEffect(state);
     const name = code?.path.at(-1) ?? '';
     for (const { phase, begin, producer } of state.sessions) {
       const isOnProducer = ownersOf(producer).includes(untyped(receiver));
@@ -67,17 +81,27 @@ export class OwnedTransactions {
     }
   }
 
-  /** @param exit - The state in which a path leaves the transaction open. */
-  isOwned(begin: Site, producer: Value, exit: State): boolean {
-    if (!this.#committed.has(begin)) return false;
-    if (this.#endedWithoutBegin.has(producer) || this.#endedByWrapper.has(begin)) return false;
-    // Without a `return`, the path may be impossible: `if (!context.hasFailed) await commit();`
-    if (exit.isOnSuccessPath) return exit.lastReturn !== undefined;
+  /** Whether a path returns before the commit, and tells nobody: `if (records.length === 0) return;` */
+  #returnsSilently({ state, value, entry }: Exit, commit: Site): boolean {
+    const { lastReturn, facts } = state;
+    // Without an early `return`, the path may be impossible: `if (!context.hasFailed) await commit();`
+    if (!lastReturn || !isBefore(lastReturn, commit)) return false;
+    // An unknown caller may end the transaction: `if (!(await stage(order))) await abort();`
+    if (!isNullish(value) && behaviourOf(entry).repeats === undefined) return false;
+    const test = facts.at(-1);
+    return !this.#testsBeforeEffect.some(({ term, holds }) => term === test?.term && holds === test.holds);
+  }
+
+  /** @param exit - The end of a path that leaves the transaction open. */
+  isOwned(begin: Site, producer: Value, exit: Exit): boolean {
+    const commit = this.#commits.get(begin);
+    if (!commit || this.#endedWithoutBegin.has(producer) || this.#endedByWrapper.has(begin)) return false;
+    if (exit.state.isOnSuccessPath) return this.#returnsSilently(exit, commit);
 
     // An error tells the caller to end the transaction, as in `publish(producer).catch(abort)`. But a caller
     // has no such handler if the function ends the transaction after every failed send.
     const endsAfterErrors = this.#abortedAfterSend.has(begin) && !this.#leftToCallers.has(begin);
-    const [error] = exit.errors;
+    const [error] = exit.state.errors;
     return endsAfterErrors && error !== undefined && !error.table; // only the application's own
   }
 }

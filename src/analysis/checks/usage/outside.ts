@@ -13,12 +13,14 @@
  */
 import { profileOf } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
 import { fieldNameOf } from '../../domain/values.js';
+import { isCallResult } from '../../engine/promises.js';
 import { isConsumer, polledConsumerCount } from '../../kafka/consumers/polled-consumers.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { about, type Check, type CheckReport } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
-import { Transactions } from '../queries/report-sites.js';
+import { isBefore, Transactions } from '../queries/report-sites.js';
 
 /** How a call bypasses a transaction, if it does. */
 function bypassOf({ method }: ClientCall): DetailOf<'outside'> | undefined {
@@ -26,6 +28,10 @@ function bypassOf({ method }: ClientCall): DetailOf<'outside'> | undefined {
   if (method.membership === 'outside' || method.role === 'outside-send') return 'outside';
   return method.role === 'consumer-commit' ? 'consumer' : undefined;
 }
+
+/** Whether unknown code has decided a branch since a begin, as in `if (!config.isTransactional())`. */
+const followsUnknownTest = ({ facts }: State, begin: Site): boolean =>
+  facts.some(({ term, site }) => isBefore(begin, site) && isCallResult(term));
 
 export const outside: Check = ({ interpreter, report }) => {
   const transactions = new Transactions();
@@ -56,7 +62,7 @@ export const outside: Check = ({ interpreter, report }) => {
       // A second consumer, as of a control topic, may have nothing to do with the transaction.
       if (polledConsumerCount(interpreter) > 1) return;
       for (const { client, phase, isClosed, isEscaped, begin } of state.sessions) {
-        if (phase !== 'open' || isClosed || isEscaped || !begin) continue;
+        if (phase !== 'open' || isClosed || isEscaped || !begin || followsUnknownTest(state, begin)) continue;
         if (!profileOf(client).consumer?.commitMethods?.includes(fieldNameOf(callee) ?? '')) continue;
         const call = about({ client, operation: 'sendOffsets', site });
         found.set(site, { ...call, kind: 'outside', detail: 'consumer', offender: site, related: begin });
