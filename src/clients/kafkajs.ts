@@ -141,6 +141,7 @@ const NEVER_ANSWERED: readonly RowId[] = [
   'FencedInstanceIdException',
   'UnknownMemberIdException',
   'IllegalGenerationException',
+  'RebalanceInProgressException',
   'GroupIdNotFoundException',
   'FencedMemberEpochException',
   'StaleMemberEpochException',
@@ -435,9 +436,10 @@ export const kafkajs: ClientProfile = {
     // ever.
     resumesCommit: false,
     resumesAbort: false,
-    refusesAbortWhenFatal: false,
     abortsAfterFailedCommit: false,
     stuckAfterFailedEnd: true,
+    // src/producer/eosManager/index.js, abort(): if the first send was fenced, it sends no request, and succeeds.
+    abortProves: ['not-committed'],
     ongoingAfterFailedBegin: false,
     ongoingAfterFailedCommit: false,
     secondAbortCuresRefusedAbort: false,

@@ -412,7 +412,8 @@ export const platformatic: ClientProfile = {
     // that the same call sends the same EndTxn again.
     resumesCommit: true,
     resumesAbort: true,
-    refusesAbortWhenFatal: false,
+    // The broker refuses the abort once the commit's request has arrived.
+    abortProves: ['not-committed'],
     abortsAfterFailedCommit: true,
     // An abort that works, or cancel(), frees the producer.
     stuckAfterFailedEnd: false,

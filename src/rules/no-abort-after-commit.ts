@@ -34,29 +34,32 @@ const andGuard = ({ isAbortUnguarded }: Finding): string =>
 const guardSentence = ({ isAbortUnguarded }: Finding): string =>
   isAbortUnguarded ? " Catch and log the abort's own error." : '';
 
-/** When to abort, and what to do with the errors of the abort and of the transaction. */
-function abortBeforeCommit(finding: Finding): string {
-  const abort = 'Abort only if the commit has not been called';
-  if (!finding.isAbortUnguarded) return `${abort}.`;
+/** How to answer a refused abort. That is the simplest correction, so it comes first. */
+function answerToRefusal(finding: Finding): string {
+  if (!finding.isAbortUnguarded) return 'Recover if the abort fails, or abort only before the commit.';
 
   // A consumer is told to exit instead. A timer, a route or an error-first callback is not told to rethrow.
   const isRethrowRight = !servesConsumer(finding) && !finding.isLastHandler && !finding.isInRoute;
   return isRethrowRight && !isInErrorCallback(finding)
-    ? `${abort}, catch the abort's own error, and rethrow the first.`
-    : `${abort}, and catch the abort's own error.`;
+    ? "Catch the abort's own error, recover from it, and rethrow the first."
+    : "Catch the abort's own error, and recover from it.";
 }
 
 /** What to do about a commit that is in doubt. */
 function adviceFor(finding: Finding): Advice {
+  // The program hides the commit's error from its caller, or treats the records as unsent.
   if (finding.isRecovered) {
-    return `${abortBeforeCommit(finding)} After a failed commit, ${wordsOf(finding).leaveRecords}, and still replace the producer or exit.`;
+    const guard = finding.isAbortUnguarded
+      ? "Catch the abort's own error, and keep handling the first. "
+      : '';
+    return `${guard}If the abort fails, ${wordsOf(finding).leaveRecords}, and still replace the producer or exit.`;
   }
   // KIP-1050 asks for an abort after a commit that fails with an abortable error, and its remedy says so.
   if (keepsProducerAfterAbort(finding)) {
     if (finding.isInRoute) return recoveryAdvice(finding);
     return advice`${capitalised(passFailureOn(finding, 'rethrow every error'))}. ${recoveryAdvice(finding)}`;
   }
-  return advice`${abortBeforeCommit(finding)} ${recoveryAdvice(finding)}`;
+  return advice`${answerToRefusal(finding)} ${recoveryAdvice(finding)}`;
 }
 
 export const noAbortAfterCommit = createRule({

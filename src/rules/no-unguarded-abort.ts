@@ -13,6 +13,7 @@ export const noUnguardedAbort = createRule({
     docs: {
       description: 'disallow an abort whose own failure replaces the error being handled',
       preset: 'strict',
+      warnsInStrict: true,
     },
   },
   messages: {

@@ -16,7 +16,7 @@ export type SilenceKind =
   | 'event'
   | 'waiter'
   | 'base-class'
-  | 'fatal-abort'
+  | 'successful-abort'
   | 'generator'
   | 'readiness-flag'
   | 'task-caller'
@@ -40,7 +40,8 @@ export type SilenceKind =
   | 'rewind'
   | 'dead-letter'
   | 'no-retries'
-  | 'clean-up-abort';
+  | 'clean-up-abort'
+  | 'answered-refusal';
 
 export interface SilenceReason {
   readonly reason: SilenceKind;

@@ -24,7 +24,7 @@ import { isOutsideSend } from './recognition/outside-sends.js';
 import { payloadOf } from './records/records.js';
 import { destinationOf } from './records/topics.js';
 import { advanceErrors } from './errors/error-relations.js';
-import { isRenewal, transition } from './transitions.js';
+import { isAbortDecisive, isRenewal, transition } from './transitions.js';
 import { resultOf } from './calls/completion.js';
 
 export const errorBitsOf = (state: State, producer: Value): number =>
@@ -85,20 +85,14 @@ export class Operations {
    * own file. That requires that the failure tells the caller nothing: the imported code does not await the
    * call, or it is an abort that only cleans up after another error.
    */
-  #isFailureCheckedElsewhere({
-    client,
-    state,
-    operation,
-    invocation: { frame },
-    call: { begin },
-  }: OperationEvent): boolean {
-    // With librdkafka an abort does more than clean up: its failure tells that the producer no longer works.
-    const isCleanUp =
-      operation === 'abort' && state.errors.length > 0 && !profileOf(client).behaviour.refusesAbortWhenFatal;
+  #isFailureCheckedElsewhere(event: OperationEvent): boolean {
+    const { state, operation, invocation, call } = event;
+    const { frame } = invocation;
+    const isCleanUp = operation === 'abort' && state.errors.length > 0 && !isAbortDecisive(event);
     const cannotReachCaller =
       frame?.codeKind === 'unawaited' ||
       (frame?.codeKind === 'imported' && isCleanUp && !this.interpreter.isMapping);
-    return cannotReachCaller && begin !== undefined && this.interpreter.hasContract(begin);
+    return cannotReachCaller && call.begin !== undefined && this.interpreter.hasContract(call.begin);
   }
 
   /**

@@ -5,14 +5,16 @@
  */
 import { profileOf } from '../../clients/index.js';
 import { MAY_END } from '../../clients/java-methods.js';
-import { joinPayloads, newError } from '../domain/errors.js';
+import type { AbortProof } from '../../clients/profile.js';
+import { has, joinPayloads, newError, Status, withStatus, type ErrorRecord } from '../domain/errors.js';
 import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
-import type { Site } from '../domain/sites.js';
+import { isWithin, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import type { Value, Values } from '../domain/values.js';
 import { endPath } from '../engine/limits/abandoned-paths.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { kindOf } from './api.js';
+import { isAbortAlwaysRefused } from './errors/effects.js';
 import type { ClientCall, OperationEvent } from './events.js';
 
 /** The phase after a commit or an abort has succeeded, and after it has failed. */
@@ -105,11 +107,48 @@ function fail(values: Values, event: OperationEvent, state: State, bit: number):
   const payloads =
     operation === 'send' && payload ? [payload, ...sent.filter((other) => other !== payload)] : sent;
   const begin = operation === 'begin' ? site : session.begin;
-  state.putError(newError(bit, producer, { site, call, begin, mask: call.table.all, payloads }));
+  const handler = operation === 'abort' ? state.errors[0]?.origins[0]?.handler : undefined;
+  const raisedIn = handler && isWithin(site, handler) ? handler : undefined;
+  state.putError(newError(bit, producer, { site, call, begin, mask: call.table.all, payloads, raisedIn }));
   state.putSession(nextSession(event, 'failure', session.handle));
   forgetClosed(state, producer);
   return throwing(state, values.term('error', [], { taint: bit }));
 }
+
+const STATUS_OF_PROOF: Readonly<Record<AbortProof, number>> = {
+  'not-fenced': Status.NotFenced,
+  'not-committed': Status.NotCommitted,
+  usable: Status.Usable,
+};
+
+/** Whether an error is that of an earlier call in the transaction that is being aborted. */
+const isEndedByAbort = (error: ErrorRecord, { producer }: OperationEvent): boolean =>
+  error.producer === producer &&
+  error.table !== undefined &&
+  error.table.operation !== 'abort' &&
+  !has(error, Status.Restarted);
+
+/**
+ * Notes on a path's errors what the success of an abort shows about them. Returns false if the abort cannot
+ * succeed. Programs rely on this to learn whether their producer still works:
+ *
+ *   catch (error) { await tx.abort().catch(() => process.exit(1)); throw error; }
+ */
+function noteSuccessfulAbort(event: OperationEvent): boolean {
+  const { state, client } = event;
+  const ended = state.errors.filter((error) => isEndedByAbort(error, event));
+  if (ended.some(isAbortAlwaysRefused)) return false;
+
+  const proofs = profileOf(client).behaviour.abortProves;
+  const status = proofs.reduce((all, proof) => all | STATUS_OF_PROOF[proof], 0);
+  state.updateErrors((error) => (ended.includes(error) ? withStatus(error, status) : error));
+  return true;
+}
+
+/** Whether a program can rely on the outcome of an abort, so that a path on which it fails is needed. */
+export const isAbortDecisive = ({ state, client }: OperationEvent): boolean =>
+  profileOf(client).behaviour.abortProves.includes('usable') ||
+  state.errors.some(({ table }) => table?.operation === 'commit');
 
 /** Once another producer is at work, nothing more is to be learned from a closed one. */
 function forgetClosed(state: State, current: Value): void {
@@ -137,6 +176,10 @@ export function transition(
 
   forgetClosed(state, producer);
   const failure = bit !== undefined && canFail(event) ? [fail(values, event, state.fork(), bit)] : [];
+  // If an abort's failure has no path of its own, as in a runner, one path stands for both outcomes.
+  const isOutcomeKnown = operation === 'abort' && (failure.length > 0 || !isAbortDecisive(event));
+  if (isOutcomeKnown && !noteSuccessfulAbort(event)) return failure;
+
   const handle = profileOf(client).behaviour.operationsOn === 'handle' ? result : producer;
   state.putSession(nextSession(event, 'success', handle));
   return [returning(state, result), ...failure];

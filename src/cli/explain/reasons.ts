@@ -50,7 +50,7 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   event: () => 'the listeners of this event are not all known, and one may exit or replace the producer',
   waiter: () => 'the code that awaits this promise may exit or replace the producer',
   'base-class': () => 'this method of the base class gets the error, and may exit or replace the producer',
-  'fatal-abort': () => 'a broken producer makes this abort fail, and the program then exits or replaces it',
+  'successful-abort': () => 'this abort has succeeded, and a broken producer would refuse it',
   generator: () => 'this generator is not executed, and may yield a new producer',
   'readiness-flag': () => 'a failed connect skips this assignment, so the next call may make a new producer',
   'task-caller': () => "this function may get a task's error, and exit or replace the producer",
@@ -67,5 +67,7 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   rewind: () => 'this may move the consumer, or keep it from delivering the wrong record',
   'dead-letter': () => 'this send counts as a dead letter for the failed record',
   'no-retries': () => 'this consumer has no retries, so it restarts from the committed offsets',
+  'answered-refusal': () =>
+    'the client refuses this abort while the commit is in doubt, and the program answers that',
   'clean-up-abort': () => 'this abort only cleans up, and the error is handled after it',
 };

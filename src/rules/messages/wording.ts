@@ -32,7 +32,8 @@ interface Example {
   readonly error: NamedError | undefined;
 }
 
-type Errors = Pick<Finding, 'rows' | 'variants' | 'client' | 'operation'> & { isGuessed?: boolean };
+type Errors = Pick<Finding, 'rows' | 'variants' | 'client' | 'operation'> &
+  Partial<Pick<Finding, 'isGuessed' | 'followsAbort'>>;
 
 /** Chooses a finding's example: a familiar error that has a name, preferably of a category in `about`. */
 export function exampleOf(
@@ -77,6 +78,10 @@ export function exampleOf(
  * as ERR__TIMED_OUT".
  */
 export function errorPhrase(errors: Errors, about?: readonly Category[]): string {
+  // An abort is refused after the familiar errors that break a producer, so those are not the danger.
+  const isAboutUnknown = errors.followsAbort && about?.includes('application-recoverable');
+  if (isAboutUnknown && errors.rows.has('unknown')) return 'an unknown error';
+
   const example = exampleOf(errors, about);
   if (!example) return 'an error';
   const { category, error } = example;

@@ -148,7 +148,7 @@ function verdictOf(
   let state: TransactionState | 'open' | 'committed' = isBroken ? 'defunct' : stateAfter(failed, category);
   for (const call of calls) {
     // librdkafka refuses this abort, which ends the process here.
-    if (state === 'defunct' && call === 'abort' && profileOf(id).behaviour.refusesAbortWhenFatal) {
+    if (state === 'defunct' && call === 'abort' && profileOf(id).behaviour.abortProves.includes('usable')) {
       return undefined;
     }
     if (state === 'committed' || (state !== 'open' && !isAccepted(state, call, failed))) return 'wrong';

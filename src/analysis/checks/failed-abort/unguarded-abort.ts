@@ -64,9 +64,10 @@ const isPassedOnAnyway = ({ error, recipient }: AbortCause): boolean =>
  *   throw error;
  */
 function needsOnlyAbort({ table }: ErrorRecord, { mask }: ErrorOrigin): boolean {
-  if (!table || !profileOf(table.client).behaviour.followsKipHandling) return false;
+  if (!table) return false;
   const others = [...rowsIn(table, without(mask, maskOf(table, 'producer-abortable')))];
-  return others.every((row) => isTimeout(row) && table.operation === 'send');
+  const abortsOnTimeout = table.operation === 'send' && profileOf(table.client).behaviour.followsKipHandling;
+  return others.every((row) => abortsOnTimeout && isTimeout(row));
 }
 
 /** @param resultTaint - The errors in the value that the entry point returns or throws, one bit for each. */

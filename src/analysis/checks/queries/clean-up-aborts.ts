@@ -1,32 +1,15 @@
 /*
- * Identifies the aborts that only clean up. This one may follow a failed commit or abort. It is harmless and
+ * Identifies the aborts that only clean up. This one may follow a commit or another abort. It is harmless and
  * not reported, because the producer is given up, and the caller learns of the failure:
  *
  *   catch (error) { await tx.abort().catch(log); await producer.disconnect(); throw error; }
  */
-import { profileOf } from '../../../clients/index.js';
-import { has, Status, variantsOf, type ErrorRecord, type Reaction } from '../../domain/errors.js';
+import { has, Status, type ErrorRecord, type Reaction } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import { timeoutVariants } from '../../kafka/errors/effects.js';
 import { surfacedAtExit } from './exits.js';
 import type { Fates } from '../recovery/fates/fates.js';
 import { appendTo } from '../../../support/multimap.js';
-
-/**
- * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the
- * client keeps the transaction open and does not mark errors as abortable, as Confluent's does:
- *   if (error.name !== 'KafkaJSTimeout') await producer.abort();
- */
-function needsAbort(error: ErrorRecord): boolean {
-  if (error.table?.operation !== 'commit') return false;
-  const { alwaysFalse, ongoingAfterFailedCommit } = profileOf(error.table.client).behaviour;
-  return (
-    ongoingAfterFailedCommit &&
-    alwaysFalse.includes('abortable') &&
-    !(variantsOf(error) & timeoutVariants(error.table))
-  );
-}
 
 /**
  * Whether the abort's error has taken the place of this one in an outer handler. After
@@ -79,8 +62,7 @@ export class CleanUpAborts {
       if (!error.abort) continue;
       const isSurfaced = (surfacedAtExit(interpreter, exit) & error.bit) !== 0;
       // `main().catch(() => process.exit(1))` ends the producer with the process.
-      const needsNoRecovery =
-        (exit.kind === 'exit' && !isReplacedByAbortError(exit, error)) || (isSurfaced && needsAbort(error));
+      const needsNoRecovery = exit.kind === 'exit' && !isReplacedByAbortError(exit, error);
       // Once the producer is closed or replaced, it is enough that the error has reached a caller's handler,
       // as in `publish(record).catch(console.warn)`, even if it goes no further.
       const reachesOtherCode = isSurfaced || error.recipient !== undefined;

@@ -1,13 +1,25 @@
 /* What follows a second error, such as a failed abort, says nothing about how the first one is handled. */
 import type { ErrorRecord } from '../../domain/errors.js';
+import { isWithin } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
+import { isAbortAlwaysRefused } from '../../kafka/errors/effects.js';
 
 /** The only error of a path, even if it is the application's own or an abort's. */
 export const soleErrorOfAnyKind = ({ errors }: State): ErrorRecord | undefined =>
   errors.length === 1 ? errors[0] : undefined;
 
-/** The error of a path on which one operation has failed, other than an abort, and nothing else has. */
+/** Whether an abort's error is caught before it leaves the handler, as in `await tx.abort().catch(log)`. */
+export const isGuarded = ({ origins }: ErrorRecord): boolean =>
+  origins.every(({ handler, raisedIn }) => handler && (!raisedIn || isWithin(handler, raisedIn)));
+
+/**
+ * The error of a path on which one operation has failed, other than an abort, and nothing else has. An abort
+ * that cannot succeed does not count as a second failure, if the handler catches its error and goes on.
+ */
 export function soleError(state: State): ErrorRecord | undefined {
-  const error = soleErrorOfAnyKind(state);
-  return error?.table && error.table.operation !== 'abort' ? error : undefined;
+  const [error, second, third] = state.errors;
+  if (!error?.table || error.table.operation === 'abort' || third) return undefined;
+  if (!second) return error;
+  const isExpected = second.table?.operation === 'abort' && isAbortAlwaysRefused(error);
+  return isExpected && isGuarded(second) ? error : undefined;
 }

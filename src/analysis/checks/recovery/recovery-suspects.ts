@@ -18,7 +18,7 @@ import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kaf
 import { ALL_VARIANTS, certainOrigins, reportError, type CheckContext } from '../check.js';
 import type { SilenceReason } from '../silence-reason.js';
 import type { Fates } from './fates/fates.js';
-import { isKeptInCall } from './fates/fate.js';
+import { isUnrecovered } from './fates/fate.js';
 import { Recoveries, type Recovered, type Recovery } from './fates/recoveries.js';
 import { StoredTests } from './stored-tests.js';
 import { addTo } from '../../../support/multimap.js';
@@ -83,8 +83,9 @@ function suspectsAmong({ fates }: CheckContext, all: readonly Kept[], recoveries
     has(error, Status.ClosedOrReplaced) ? keptClosed : keptOpen;
   for (const { error } of kept) {
     for (const origin of error.origins) recoveries.addEvents(origin); // `this.emit('fatal')` may recover
-    for (const { site, mask } of certainOrigins(error, ALL_VARIANTS, TESTS_OF_STATE)) {
-      keptVariantsFor(error).set(site, mask | (keptVariantsFor(error).get(site) ?? 0n));
+    // `pathMask` has the fencing errors too, which a handler that only aborts does not list either.
+    for (const { site, pathMask = 0n } of certainOrigins(error, ALL_VARIANTS, TESTS_OF_STATE)) {
+      keptVariantsFor(error).set(site, pathMask | (keptVariantsFor(error).get(site) ?? 0n));
     }
   }
 
@@ -116,7 +117,7 @@ function silenceReasonOf(
   const isReusedOpen = isReused && !isClosed(suspect);
   const ownEffect = recoveries.otherRecoveryOf(origin, recovering, isReusedOpen);
   if (isClosed(suspect)) return ownEffect; // `isUsedAfterClose` asks for the fate of a closed producer
-  return ownEffect ?? fates.silenceReasonOf(error, origin, isKeptInCall);
+  return ownEffect ?? fates.silenceReasonOf(error, origin, isUnrecovered);
 }
 
 /**

@@ -22,12 +22,13 @@ import { creationSiteOf } from '../../domain/values.js';
 import { errorsIn } from '../../engine/errors/error-flow.js';
 import type { Exit, Frame } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
-import { lastingVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
-import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
+import { lastingVariants, unabortableVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
+import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import type { DetailOf } from '../finding-kind.js';
 import { ListedFatalErrors } from './listed-fatal-errors.js';
 import { divergence, userSite } from '../queries/report-sites.js';
+import { isGuarded } from '../queries/sole-error.js';
 import { isUnrecovered } from './fates/fate.js';
 
 /** An error that a path has caught and not passed on. Other paths may still show a recovery. */
@@ -53,8 +54,10 @@ interface Suspect extends CaughtError {
 const IGNORED_DOUBTS = DoubtReason.SharedFlag;
 
 /** The application-recoverable ("fatal") origins of an error. The application's own error has no `table`. */
-const fatalOrigins = (error: ErrorRecord): ErrorOrigin[] =>
-  error.table ? certainOrigins(error, variantsOfMistake(error.table, SKIPPED_RECOVERY), IGNORED_DOUBTS) : [];
+const fatalOrigins = (error: ErrorRecord, among: bigint): ErrorOrigin[] =>
+  error.table
+    ? certainOrigins(error, among & variantsOfMistake(error.table, SKIPPED_RECOVERY), IGNORED_DOUBTS)
+    : [];
 
 const isFromAbort = ({ table }: ErrorRecord): boolean => table?.operation === 'abort';
 
@@ -134,9 +137,11 @@ function unhandledOrigins(
   if (interpreter.entry?.isInTransaction) return [];
   if (has(error, Status.Surfaced)) return []; // as with `next(error)`
 
-  // If the abort has failed too, skip the error that led to it. That error is judged on the path where the
-  // abort succeeds. The abort's own error gets past this line, and `silenceReasonOf` decides about it.
-  if (others.some(isFromAbort)) return [];
+  // If the abort has failed too, the error that led to it is judged on the path where the abort succeeds.
+  // Fencing has no such path. The abort's own error gets past this line, and `silenceReasonOf` decides.
+  const abortError = others.find(isFromAbort);
+  if (abortError && !isGuarded(abortError)) return [];
+  const variants = abortError ? unabortableVariants(error) : ALL_VARIANTS;
 
   // A `disconnect()` is no recovery if the entry point connects the same producer on every call. By the next
   // call, that producer is no longer closed, only reconnected.
@@ -144,7 +149,7 @@ function unhandledOrigins(
   if (!isCaughtWithProducerUntouched(errorInNextCall)) return [];
 
   const isReconnected = has(errorInNextCall, Status.Reconnected);
-  return fatalOrigins(error)
+  return fatalOrigins(error, variants)
     .filter((origin) => !wasNeverKept(state, error, origin))
     .map((origin) => ({ error, origin, isReconnected }));
 }

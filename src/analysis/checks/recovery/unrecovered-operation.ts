@@ -13,7 +13,7 @@
  *   try { await tx.send(record); await tx.commit(); }
  *   catch (error) { producer = await connectProducer(); throw error; }
  */
-import { profileOf } from '../../../clients/index.js';
+import { has, Status } from '../../domain/errors.js';
 import { reportError, type Check, type CheckContext } from '../check.js';
 import { callFrom, divergence } from '../queries/report-sites.js';
 import { isInTransaction, type Owner } from './fates/recoveries.js';
@@ -22,9 +22,8 @@ import { skipsOf } from './skipped-recovery.js';
 
 /** Whether the owner's recovery shows that the suspect needs one too. */
 function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {
-  const { error, origin, table, isThrown } = suspect;
-  // librdkafka refuses to abort after a fatal error, so `await tx.abort(); isHealthy = true;` is right.
-  if (error.abort && profileOf(table.client).behaviour.refusesAbortWhenFatal) return false;
+  const { error, origin, isThrown } = suspect;
+  if (has(error, Status.Usable)) return false; // as in `await tx.abort(); isHealthy = true;`
   // If the owner ends in `await renew(); return false;`, a throw of the commit may be meant to stop the
   // caller. After `await renew(); throw error;` it cannot be: the function expects calls after a throw.
   const mayEndInCaller = isThrown && !owner.throws;

@@ -13,7 +13,6 @@
  *   try { await tx.send(record); } catch { producer = await connectProducer(); return transact(record); }
  *   await tx.commit();
  */
-import { canCancel } from '../../../clients/derived-facts.js';
 import { profileOf, type ClientId } from '../../../clients/index.js';
 import { DoubtReason } from '../../domain/doubts.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
@@ -27,13 +26,11 @@ import { Repetitions } from './repetitions.js';
 /** Makes `certainOrigins` ignore every doubt, because `Repetitions` decides which ones matter. */
 const ALL_DOUBTS = Object.values(DoubtReason).reduce<number>((all, reason) => all | reason, 0);
 
-/**
- * Whether the producer refuses to begin while its commit is in doubt. librdkafka always does, since it
- * accepts no abort either. Platformatic does until the transaction is aborted or cancelled.
- */
-const refusesBegin = (client: ClientId, error: ErrorRecord): boolean =>
-  profileOf(client).behaviour.refusesAbortWhenFatal ||
-  (canCancel(client) && !error.abort && !has(error, Status.Cancelled));
+/** Whether the producer refuses to begin while its commit is in doubt. A wrapper may have replaced it. */
+function refusesBegin(client: ClientId, error: ErrorRecord): boolean {
+  const { ongoingAfterFailedCommit, mayRecoverBeforeThrowing } = profileOf(client).behaviour;
+  return ongoingAfterFailedCommit && !mayRecoverBeforeThrowing && !has(error, Status.Cancelled);
+}
 
 /** Reports a send that repeats the records of a commit that has failed, but may have taken effect. */
 function checkAfterFailedCommit(
@@ -42,7 +39,7 @@ function checkAfterFailedCommit(
   event: OperationEvent,
   error: ErrorRecord,
 ): void {
-  if (error.table?.operation !== 'commit') return;
+  if (error.table?.operation !== 'commit' || has(error, Status.NotCommitted)) return;
   const { site, client, producer } = event;
   const isSameProducer = isOnProducer(error, producer) && !has(error, Status.ClosedOrReplaced);
   // That producer accepts no further transaction, so it cannot write the records again.

@@ -1,14 +1,14 @@
 /*
  * Rule: no-abort-after-commit
  *
- * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then
- * exits, or rethrows the error and closes or replaces the producer.
+ * Reports an abort after a commit that has succeeded, or after one that is in doubt if the program does not
+ * answer the abort's refusal.
  *
  * Reported:
  *   try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }
  * Accepted:
- *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
- *   await tx.commit();
+ *   try { await tx.send(record); await tx.commit(); }
+ *   catch (error) { await tx.abort().catch(() => process.exit(1)); throw error; }
  */
 import type { ErrorRecord } from '../../domain/errors.js';
 import { inDoubtVariants } from '../../kafka/errors/effects.js';
@@ -17,16 +17,17 @@ import { certainOrigins, type Check } from '../check.js';
 import { silenceReasonAt } from '../silence-reason.js';
 import { CleanUpAborts } from '../queries/clean-up-aborts.js';
 import { callFrom } from '../queries/report-sites.js';
+import { hasOnlyHarmlessRefusals } from './harmless-refusals.js';
 
-/** Whether a commit has raised an error, or the application has thrown it after a commit succeeded. */
-const isAfterCommit = ({ table, origins }: ErrorRecord): boolean =>
-  table ? table.operation === 'commit' : origins.some(({ commit }) => commit);
+/** Whether the application has thrown an error after a commit succeeded. */
+const isAfterCommit = ({ origins }: ErrorRecord): boolean => origins.some(({ commit }) => commit);
 
 /** Whether an error gets here without a doubt, and does not come from the begin of another transaction. */
 const isCertainAndNotFromBegin = (error: ErrorRecord): boolean =>
   certainOrigins(error).length > 0 && error.table?.operation !== 'begin';
 
-export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
+export const abortAfterCommit: Check = (context) => {
+  const { interpreter, report, fates } = context;
   const cleanUps = new CleanUpAborts();
   return {
     operation(event) {
@@ -44,11 +45,15 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
         client,
         operation: 'commit',
         call: session.end ?? site,
-        unless: () => (cleanUps.has(site) ? silenceReasonAt(site, 'clean-up-abort') : undefined),
       } as const;
 
       if (session.phase === 'committed' && state.errors.every(isCertainAndNotFromBegin)) {
-        report({ ...parts, detail: 'done', earlier });
+        report({
+          ...parts,
+          detail: 'done',
+          earlier,
+          unless: () => silenceReasonAt(cleanUps.has(site) && site, 'clean-up-abort'),
+        });
       }
 
       // What remains is an abort after a commit that has failed, but may have taken effect.
@@ -56,7 +61,14 @@ export const abortAfterCommit: Check = ({ interpreter, report, fates }) => {
       for (const error of state.errors) {
         if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
         for (const origin of certainOrigins(error, inDoubtVariants(error.table))) {
-          report({ ...parts, detail: 'doubt', call: origin.site, origin });
+          report({
+            ...parts,
+            detail: 'doubt',
+            call: origin.site,
+            origin,
+            unless: () =>
+              silenceReasonAt(hasOnlyHarmlessRefusals(context, origin) && site, 'answered-refusal'),
+          });
         }
       }
     },

@@ -35,6 +35,10 @@ export class OtherMethods {
   /** The result of `transaction.isActive()`. */
   #isActive({ client, producer, invocation: { state, site } }: ClientCall): Value {
     const session = state.sessionOf(producer);
+    const hasFailedBegin = state.errors.some(
+      (error) => error.producer === producer && error.table?.operation === 'begin',
+    );
+    if (hasFailedBegin && session?.phase === 'unknown') return this.interpreter.values.constant(false);
     if (!session || session.phase === 'unknown' || session.isEscaped) {
       return this.interpreter.values.term('result', [], { site });
     }

@@ -11,6 +11,7 @@ import {
   type Mistake,
   type TransactionState,
 } from '../../../taxonomy/index.js';
+import type { ErrorRecord } from '../../domain/errors.js';
 import { maskOf, type VariantTable } from '../../domain/variants.js';
 
 const variantsWhere = (table: VariantTable, test: (variant: ErrorVariant) => boolean): bigint =>
@@ -65,6 +66,27 @@ export const defunctVariants = (table: VariantTable): bigint => variantsLeaving(
 /** The errors of a commit after which the transaction may be committed. */
 export const inDoubtVariants = (table: VariantTable): bigint =>
   variantsLeaving(table, 'in-doubt') | defunctVariants(table);
+
+/** The errors with which a broker says that it has fenced the producer. */
+const fencingVariants = oncePer(
+  (table: VariantTable): bigint =>
+    variantsWhere(
+      table,
+      ({ row }) => row === 'ProducerFencedException' || row === 'InvalidProducerEpochException',
+    ) & maskOf(table, 'application-recoverable'),
+);
+
+/** Whether the client refuses an abort after any error of this call, as kafkajs does after a commit. */
+export const isAbortAlwaysRefused = ({ table }: ErrorRecord): boolean =>
+  table?.operation === 'commit' && !profileOf(table.client).behaviour.abortsAfterFailedCommit;
+
+/** The variants of an error after which an abort is certain to be refused. */
+export function unabortableVariants(error: ErrorRecord): bigint {
+  const { table } = error;
+  if (!table) return 0n;
+  if (isAbortAlwaysRefused(error)) return table.all;
+  return profileOf(table.client).behaviour.abortProves.includes('not-fenced') ? fencingVariants(table) : 0n;
+}
 
 /** The errors of an abort after which another abort is of no use. */
 export function finalAbortVariants(table: VariantTable): bigint {

@@ -116,7 +116,7 @@ const NOT_FAKED = [
   'reusableAfterFailedSend',
   'parallelSends',
   'secondAbortCuresRefusedAbort',
-  'refusesAbortWhenFatal',
+  'abortProves',
   'renewedByReconnect',
   'canReconnect',
   'hasAbortableAbort',

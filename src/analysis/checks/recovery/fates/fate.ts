@@ -16,8 +16,10 @@ export type Fate =
   | 'closed'
   /** Code that the path does not execute, such as a listener, may exit or replace it. */
   | 'unknown'
-  /** It is kept only if its abort has succeeded, which with librdkafka shows that it still works. */
+  /** It is kept, and its abort has succeeded, which with librdkafka shows that it still works. */
   | 'usable'
+  /** The same, and the program answers a refusal of that abort, so it keeps only a producer that works. */
+  | 'checked'
   /** It is kept, but the failure stops what would make the next call, as `server.close()` does. */
   | 'stopped'
   /** It is kept, unless a function of the project that cannot be seen ends the process. */

@@ -25,8 +25,7 @@ import { callerInBaseClass } from './base-class-callers.js';
 import { CloseWatchers } from './close-watchers.js';
 import { Endings, fateAtExit } from './endings.js';
 import { FailureSignals } from './failure-signals.js';
-import { FatalAborts } from './fatal-aborts.js';
-import { isKeptAfterCall, type Fate, type ExplainedFate } from './fate.js';
+import { isKeptAfterCall, isKeptInCall, type Fate, type ExplainedFate } from './fate.js';
 import { Lifetimes } from './lifetimes.js';
 import { isRecoveryInTime, recoversBeforeReuse, variantsWhere } from './next-uses.js';
 import {
@@ -41,6 +40,7 @@ import type { Defect } from './producer-defects.js';
 import { ProducerUses, type ProducerUse } from './producer-uses.js';
 import { ReadinessFlags } from './readiness-flags.js';
 import { Reconnects } from './reconnects.js';
+import { RefusedAborts } from './refused-aborts.js';
 import { recoveringTaskCallerIn } from './task-callers.js';
 import { UnseenEffects } from './unseen-effects.js';
 
@@ -62,7 +62,6 @@ function storesFlagOrError({ kind, value }: Reaction): boolean {
 
 /** Its answers about all paths are final once all entry points have run. */
 export class Fates {
-  readonly #aborts: FatalAborts;
   readonly #uses: ProducerUses;
   readonly #watchers: CloseWatchers;
   readonly #signals: FailureSignals;
@@ -74,6 +73,7 @@ export class Fates {
   readonly #readiness: ReadinessFlags;
 
   readonly lifetimes: Lifetimes;
+  readonly refusals: RefusedAborts;
   readonly unseenEffects: UnseenEffects;
   readonly fateAtExit = fateAtExit;
   readonly deferEnding: Endings['defer'];
@@ -83,7 +83,7 @@ export class Fates {
   readonly observerOfBothCalls: Observer;
 
   constructor(private readonly interpreter: Interpreter) {
-    this.#aborts = new FatalAborts(interpreter.coverage);
+    this.refusals = new RefusedAborts(interpreter, (error, origin) => this.isRecoverySeen(error, origin));
     this.#uses = new ProducerUses(interpreter);
     this.#signals = new FailureSignals(interpreter);
     this.#reconnects = new Reconnects(interpreter);
@@ -95,7 +95,7 @@ export class Fates {
       this.fateAcrossPaths(error, origin),
     ).defer;
     this.observers = [
-      this.#aborts,
+      this.refusals,
       this.#watchers.observer,
       this.#signals,
       this.#reconnects,
@@ -117,7 +117,11 @@ export class Fates {
   /** Whether the program recovers before it uses the producer again. next-uses.ts explains the answers. */
   #recovers(error: ErrorRecord, origin: ErrorOrigin): 'yes' | 'may' | 'no' {
     const hasStored = reactionsTo(this.interpreter, origin).some(({ kind }) => kind === 'store');
-    return recoversBeforeReuse(this.#uses.after(origin), error, origin, hasStored);
+    // What follows a refused abort does not help a path on which the abort succeeds, or the reverse.
+    const uses = this.#uses
+      .after(origin)
+      .filter((use) => has(use.error, Status.Usable) === has(error, Status.Usable));
+    return recoversBeforeReuse(uses, error, origin, hasStored);
   }
 
   #nextCallDoes(kind: ProducerUse['kind'], error: ErrorRecord, origin: ErrorOrigin): boolean {
@@ -172,7 +176,6 @@ export class Fates {
     const isTaskError = this.#taskErrors.has(error);
     const isClosed = has(error, Status.ClosedOrReplaced);
     return (
-      silenceReasonAt(this.#aborts.endsProgram(error.abort) && error.abort, 'fatal-abort') ??
       silenceReasonFor(interpreter, origin, event) ??
       silenceReasonAt(entry && callerInBaseClass(interpreter, entry)?.at, 'base-class') ??
       silenceReasonAt(generatorOf(producer)?.at, 'generator') ??
@@ -210,16 +213,18 @@ export class Fates {
     return recoveryOf(state, error) ?? (isOnProducer(error, producer) ? 'kept' : undefined);
   }
 
-  /**
-   * The fate of a producer that one path seems to keep, in the light of all the other paths.
-   *
-   * @param events - The events whose listeners are assumed to recover.
-   */
-  fateAcrossPaths(
-    error: ErrorRecord,
-    origin: ErrorOrigin,
-    events = eventsAfter(this.interpreter, origin),
-  ): ExplainedFate {
+  /** The fate of a producer that one path seems to keep, in the light of all the other paths. */
+  fateAcrossPaths(error: ErrorRecord, origin: ErrorOrigin): ExplainedFate {
+    const explained = this.#fateWith(eventsAfter(this.interpreter, origin), error, origin);
+    if (!has(error, Status.Usable) || !isKeptInCall(explained.fate)) return explained;
+
+    const isAnswered = this.refusals.after(origin).every((refusal) => this.refusals.isAnswered(refusal));
+    const silenceReason = silenceReasonAt(error.abort ?? origin.site, 'successful-abort');
+    return { fate: isAnswered ? 'checked' : 'usable', silenceReason };
+  }
+
+  /** @param events - The events whose listeners are assumed to recover. */
+  #fateWith(events: readonly Reaction[], error: ErrorRecord, origin: ErrorOrigin): ExplainedFate {
     const { interpreter } = this;
     const recovers = this.#recovers(error, origin);
     // After `await producer.close(); producer = create();`, `yes` only means that the next call has another
@@ -237,10 +242,6 @@ export class Fates {
     const verdicts: ExplainedFate[] = [
       { fate: 'unknown', silenceReason: this.#recoveryElsewhere(error, origin, events[0]) },
       { fate: 'closed', silenceReason: silenceReasonAt(watcher, 'close-noticed') },
-      {
-        fate: 'usable',
-        silenceReason: silenceReasonAt(this.#aborts.preventsReuse(error.abort) && error.abort, 'fatal-abort'),
-      },
       { fate: 'stopped', silenceReason: silenceReasonAt(stop, 'stops') },
       { fate: 'kept-unless-exit', silenceReason: this.possibleExitAfter(origin) },
     ];
@@ -289,7 +290,7 @@ export class Fates {
   isRecoverySeen(error: ErrorRecord, origin: ErrorOrigin): boolean {
     const noRecoveringEvents: Reaction[] = [];
     return (
-      !isKeptAfterCall(this.fateAcrossPaths(error, origin, noRecoveringEvents).fate) ||
+      !isKeptAfterCall(this.#fateWith(noRecoveringEvents, error, origin).fate) ||
       this.#isRecoveredByNextCall(error, origin) ||
       this.holderCallAfter(error, origin, looksLikeRestart) !== undefined || // `kafka.reset()`
       this.unseenEffects.isDeclaredRecovery(origin) // `restartApplication()`

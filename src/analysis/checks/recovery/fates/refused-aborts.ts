@@ -1,0 +1,103 @@
+/*
+ * Records what a program does when the abort after a failed call is refused. A client refuses it after
+ * fencing and while a commit is in doubt, so a program that answers the refusal has handled those errors:
+ *
+ *   catch (error) { await tx.abort().catch(() => process.exit(1)); throw error; }
+ */
+import { appendTo } from '../../../../support/multimap.js';
+import { has, Status, type ErrorOrigin, type ErrorRecord, type Reaction } from '../../../domain/errors.js';
+import { isWithin, type Site } from '../../../domain/sites.js';
+import type { State } from '../../../domain/state.js';
+import { nameIn } from '../../../domain/values.js';
+import { overlap } from '../../../domain/variants.js';
+import { errorsIn } from '../../../engine/errors/error-flow.js';
+import { reactionsTo } from '../../../engine/errors/reactions.js';
+import type { Exit, Interpreter } from '../../../engine/interpreter.js';
+import type { Observer } from '../../../kafka/events.js';
+import { isGuarded } from '../../queries/sole-error.js';
+
+/** A path from a refused abort to the end of its entry point, or to the next begin. */
+export interface Refusal {
+  /** The error that has led to the abort. */
+  readonly error: ErrorRecord;
+  readonly origin: ErrorOrigin;
+  readonly abortError: ErrorRecord;
+  /** Undefined if the path begins another transaction. */
+  readonly exit: Exit | undefined;
+}
+
+/** Its answers are final once all entry points have run. */
+export class RefusedAborts implements Observer {
+  /** By the call that has failed first. */
+  readonly #refusals = new Map<Site, Refusal[]>();
+  /** For each abort, the errors of the paths on which it has succeeded. */
+  readonly #aborted = new Map<Site | undefined, ErrorOrigin[]>();
+
+  constructor(
+    private readonly interpreter: Interpreter,
+    private readonly isRecoverySeen: (error: ErrorRecord, origin: ErrorOrigin) => boolean,
+  ) {}
+
+  #note({ errors }: State, exit: Exit | undefined): void {
+    const abortError = errors.find(({ table }) => table?.operation === 'abort');
+    for (const error of errors) {
+      if (error === abortError || has(error, Status.Restarted)) continue;
+      for (const origin of error.origins) {
+        if (abortError) appendTo(this.#refusals, origin.site, { error, origin, abortError, exit });
+        else if (error.abort) appendTo(this.#aborted, error.abort, origin);
+      }
+    }
+  }
+
+  readonly exit = (exit: Exit): void => {
+    if (exit.kind !== 'side') this.#note(exit.state, exit);
+  };
+
+  readonly operation: Required<Observer>['operation'] = ({ state, operation }) => {
+    if (operation === 'begin') this.#note(state, undefined);
+  };
+
+  /** The paths on which the abort after one of an origin's variants is refused. */
+  after({ site, mask }: ErrorOrigin): Refusal[] {
+    return (this.#refusals.get(site) ?? []).filter(({ origin }) => overlap(origin.mask, mask));
+  }
+
+  /** Whether a path on which the abort succeeds has this effect too. Undefined if there is no such path. */
+  isAlsoAfterSuccess({ error }: Refusal, effect: Reaction): boolean | undefined {
+    return this.#aborted.get(error.abort)?.some(({ reactions }) => reactions.includes(effect));
+  }
+
+  /** Whether the refusal leads to an unknown call, a flag or a result: `tx.abort().catch(onFatal)`. */
+  #hasOwnEffect(refusal: Refusal): boolean {
+    const { abortError } = refusal;
+    return abortError.origins.every((origin) =>
+      reactionsTo(this.interpreter, origin).some(
+        (effect) =>
+          (isGuarded(abortError) && origin.handler !== undefined && isWithin(effect.site, origin.handler)) ||
+          this.isAlsoAfterSuccess(refusal, effect) === false,
+      ),
+    );
+  }
+
+  /** Whether the abort's error is caught and wrapped: `throw new ProducerLost({ cause: abortError })`. */
+  #isWrapped({ abortError, exit }: Refusal): boolean {
+    if (exit?.kind !== 'throw' || nameIn(exit.value, 'error') !== undefined) return false;
+    const isThrown = (errorsIn(this.interpreter, exit.state, [exit.value], 'all') & abortError.bit) !== 0;
+    return isThrown && isGuarded(abortError);
+  }
+
+  /** Whether a path exits, gives the producer up, or tells other code of the refusal. */
+  isAnswered(refusal: Refusal): boolean {
+    const { error, origin, abortError, exit } = refusal;
+    return (
+      exit?.kind === 'exit' ||
+      (exit?.kind === 'throw' && exit.entry.kind === 'module') ||
+      has(error, Status.ClosedOrReplaced) ||
+      this.#hasOwnEffect(refusal) ||
+      this.#isWrapped(refusal) ||
+      // A path behind an undecided test may be infeasible: `if (isStopping) return; process.exit(1);`
+      abortError.origins.every(({ doubt }) => doubt !== undefined) ||
+      this.isRecoverySeen(error, origin)
+    );
+  }
+}
