@@ -13,7 +13,8 @@ const DISCARDED = newMark();
 
 export interface AbortedOrigin {
   readonly origin: ErrorOrigin;
-  readonly abort: Site;
+  /** Undefined if the producer is closed or replaced instead. */
+  readonly abort: Site | undefined;
 }
 
 export class DeadLetters {

@@ -4,7 +4,7 @@
  * Reports a loop with the Java client's API that aborts a transaction with offsets and polls again, so that
  * the next commit skips the aborted records. There are many ways to rewind or to keep records, so it reports
  * only a path that it understands in full: the loop keeps nothing of a batch, and between the failure and the
- * next poll it only aborts, logs, counts, waits and asks questions.
+ * next poll it only aborts, replaces its producer, logs, counts, waits and asks questions.
  *
  * Reported, in a poll loop:
  *   try { await transactBatch(records); }
@@ -21,12 +21,13 @@ import { profileOf } from '../../../clients/index.js';
 import { has, newStatus, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
+import { isNullish, shapeOf, type Value } from '../../domain/values.js';
 import { isSubset } from '../../domain/variants.js';
 import { consumerPolledBy, isConsumer } from '../../kafka/consumers/polled-consumers.js';
 import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
 import type { Interpreter, Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
+import { looksLikeProducerCreation } from '../../name-guesses/clients.js';
 import { loggingNamedBy } from '../../name-guesses/logging.js';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
 import { about, type Check } from '../check.js';
@@ -42,7 +43,7 @@ const MAY_MAKE_UP = newStatus();
 /** An error after which a loop polls again, without anything that may make up for the abort. */
 interface Suspect {
   readonly origin: ErrorOrigin;
-  readonly abort: Site;
+  readonly abort: Site | undefined;
   readonly loop: Site;
 }
 
@@ -51,17 +52,23 @@ function notePossibleRemedy(state: State): void {
   mark(state, beforePoll, MAY_MAKE_UP);
 }
 
-/** Whether a call only logs, waits or asks a question. `waitForRewind(consumer)` may do more. */
-function isHarmless(interpreter: Interpreter, { code, args }: Invocation): boolean {
+/** Whether a call only logs, waits, asks or creates a producer. `waitForRewind(consumer)` may do more. */
+function isHarmless(interpreter: Interpreter, { code, args, isNew = false }: Invocation): boolean {
   const path = code?.path ?? [];
   const isLikeLogLine = true;
   if (loggingNamedBy(path, isLikeLogLine)) return true;
-  return looksLikeWaitOrQuery(path) && !args.some((arg) => isConsumer(interpreter, arg));
+  const isCreation = looksLikeProducerCreation(path.at(-1) ?? '', isNew) || path.at(-1) === 'producer';
+  return (isCreation || looksLikeWaitOrQuery(path)) && !args.some((arg) => isConsumer(interpreter, arg));
 }
 
 /** Whether a written value can tell other code nothing but a count. It may react to `mustRewind = true`. */
 const isCount = (value: Value): boolean =>
   value.kind === 'constant' ? typeof value.value === 'number' : isScalar(value);
+
+/** Whether a write stores a new producer, or clears the variable of one that has been closed. */
+const isReplacement = ({ errors }: State, value: Value): boolean =>
+  shapeOf(value)?.is === 'client' ||
+  (isNullish(value) && errors.some((error) => has(error, Status.ClosedOrReplaced)));
 
 export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
   const batches = new KeptBatches(interpreter);
@@ -89,7 +96,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
     const isNextIteration = loop && isWithin(site, loop) && polls.has(site);
     if (!isNextIteration || has(error, MAY_MAKE_UP)) {
       noteRemedied(error);
-    } else if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | STORED)) {
+    } else if (has(error, Status.Caught) && !has(error, Status.Surfaced | STORED)) {
       for (const origin of abortedOrigins(fates, state, error)) suspects.push({ origin, abort, loop });
     }
   }
@@ -117,7 +124,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
       if (polls.size === 0 || operation === 'abort' || !profileOf(client).consumer?.isPolled) return;
       if (operation === 'sendOffsets' && session.begin) offsets.set(session.begin, event);
       if (operation === 'send' && payload) batches.noteSend(state, payload, site);
-      notePossibleRemedy(state);
+      if (operation !== 'close' && operation !== 'init') notePossibleRemedy(state);
 
       // Another transaction before the next poll repeats the batch, or sends a dead letter.
       const error = soleErrorOfAnyKind(state);
@@ -132,12 +139,12 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
       }
     },
     assigned(state, value, variable, position) {
-      if (polls.size === 0) return;
+      if (polls.size === 0 || isReplacement(state, value)) return;
       batches.noteAssignment(state, value, variable, position);
       if (!isCount(value)) notePossibleRemedy(state);
     },
     retained(state, value, target, site) {
-      if (polls.size === 0) return;
+      if (polls.size === 0 || isReplacement(state, value)) return;
       batches.noteElement(state, value, target, site);
       // The project's own consumer may rewind with a number: `this.position = this.committed`.
       const isOnConsumer = isConsumer(interpreter, target);
@@ -154,7 +161,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
         report({
           ...about(sent),
           kind: 'missing-rewind',
-          detail: 'next-poll',
+          detail: abort ? 'next-poll' : 'poll-after-close',
           site: origin.handler,
           offender: abort,
           related: abort,

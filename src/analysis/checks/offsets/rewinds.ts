@@ -6,8 +6,8 @@ import { isSubset } from '../../domain/variants.js';
 import { caughtErrors, mark } from '../../engine/errors/error-flow.js';
 import { kindOf } from '../../kafka/api.js';
 import type { ClientCall } from '../../kafka/events.js';
-import { isInRunner } from '../../kafka/runner.js';
 import { certainOrigins } from '../check.js';
+import { soleError } from '../queries/sole-error.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import type { Fates } from '../recovery/fates/fates.js';
 
@@ -33,17 +33,12 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 export const mayRewind = ({ receiver, method, name }: ClientCall): boolean =>
   kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name);
 
-/** The origins of a path's only error, if an abort has followed it, and neither a shutdown nor a reuse. */
+/** The origins of a path's only error, if its transaction is discarded, and the consumer is not stopped. */
 export function abortedOrigins(fates: Fates, state: State, error: ErrorRecord): ErrorOrigin[] {
-  const { abort } = error;
-  // Replacing the producer does not rewind the consumer. But a program that has only closed its producers is
-  // shutting down. That does not follow if a transaction runner has made the abort.
-  const isShutDown =
-    fates.isStopping(state) ||
-    (has(error, Status.ClosedOrReplaced) &&
-      !isInRunner(abort) &&
-      state.sessions.every(({ isClosed }) => isClosed));
-  if (!abort || isShutDown || has(error, Status.Reused) || state.errors.length > 1) return [];
+  // Closing or replacing the producer discards the transaction too, and neither stops nor rewinds a consumer.
+  const isDiscarded = error.abort !== undefined || has(error, Status.ClosedOrReplaced);
+  const isOnlyError = state.errors.length <= 1 || soleError(state) === error;
+  if (!isDiscarded || !isOnlyError || fates.isStopping(state) || has(error, Status.Reused)) return [];
   return certainOrigins(error, error.table?.raised);
 }
 
