@@ -70,6 +70,9 @@ export const looksLikeTransactionScope = (path: readonly string[]): boolean =>
 export const looksLikeDatabaseTransaction = (path: readonly string[]): boolean =>
   looksLikeTransactionScope(path) && /transaction|\.tx$/i.test(path.join('.')) && !path.some(looksLikeLock);
 
+/** `work.commit()` ends a database's transaction, which is no lock. This can add a report of an overlap. */
+export const looksLikeDatabaseEnd = (name: string): boolean => /^(?:commit|rollback)/.test(name);
+
 /** SQLite runs one transaction at a time. This can remove a report of overlapping transactions. */
 export const looksLikeSerialDatabase = (libraryName: string): boolean => /sqlite/i.test(libraryName);
 

@@ -4,7 +4,8 @@
  *
  *   if (isBusy) return;                       // a shared flag, if shared-flags.ts agrees
  *   tail = tail.then(transact);               // a promise queue
- *   const release = await mutex.acquire();    // a library's lock
+ *   const leave = await gate.enter();         // a wait that is released, if released-waits.ts agrees
+ *   await mutex.acquire();                    // a wait whose name or SQL says so
  *   await withLock(transact);                 // an unknown wrapper
  *
  * Nothing proves that the lock works. A possible lock is enough to silence `no-concurrent-transactions`.
@@ -12,34 +13,37 @@
 import { oncePer } from '../../../support/memoize.js';
 import {
   looksLikeDatabaseTransaction,
-  looksLikeReading,
   looksLikeReadOrInsert,
   looksLikeSerialDatabase,
   looksLikeWriting,
 } from '../../name-guesses/locks.js';
-import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
+import { isWithin, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
 import type { TermOperator } from '../../domain/term-operators.js';
 import {
+  fieldNameOf,
   Flag,
   hasFlag,
   isInferredCreation,
   libraryNameOf,
   nameIn,
   ownersOf,
+  partsOf,
   shapeOf,
   constantTextOf,
   untyped,
   type Value,
 } from '../../domain/values.js';
-import { hasWrites } from '../../engine/calls/skipped-effects.js';
+import { writtenNamesOf } from '../../engine/calls/skipped-effects.js';
 import type { Entry, Interpreter, Invocation } from '../../engine/interpreter.js';
+import { isCallResult } from '../../engine/promises.js';
 import { mayBeTested } from '../../ir/uses.js';
 import { isPolledBatch } from '../../kafka/consumers/polled-consumers.js';
 import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
 import { isRequestBody } from '../../models/request-bodies.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
+import { ReleasedWaits } from './released-waits.js';
 import { CALLED_NEXT, SharedFlags } from './shared-flags.js';
 import { SkippedHelpers } from './skipped-helpers.js';
 import { divergence, isBefore } from '../queries/report-sites.js';
@@ -60,10 +64,9 @@ const NON_PROMISE_OPERATORS: ReadonlySet<TermOperator> = new Set([
   '+',
 ]);
 
-/** Whether awaiting a value may wait for a lock. */
-function isUnknownWait(state: State, value: Value): boolean {
+/** Whether a value is a promise that other code settles, and that no call has just returned. */
+function isUnknownPromise(state: State, value: Value): boolean {
   if (isRequestBody(value) || isInferredCreation(value)) return false;
-  // An unknown promise may be a lock. A library's is left to `libraryLockOf`, which looks for the release.
   if (value.kind === 'term') {
     return (
       libraryNameOf(value) === undefined &&
@@ -71,8 +74,8 @@ function isUnknownWait(state: State, value: Value): boolean {
       !NON_PROMISE_OPERATORS.has(value.op)
     );
   }
-  // A promise that other code settles. After a caught exception, it is taken to be the delay before a retry.
-  // A real lock is also awaited on the path without the exception.
+  // After a caught exception, it is taken to be the delay before a retry. A real lock is also awaited on the
+  // path without the exception.
   return state.get(value)?.kind === 'deferred' && !state.hasCaught;
 }
 
@@ -91,22 +94,6 @@ const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
 
 const isFlagOrPromise = (value: Value): boolean =>
   value.kind === 'promise' || (value.kind === 'constant' && value.value === true);
-
-/**
- * The part of a library function's name that names its object or package: `async-sema:Sema().` for
- * `async-sema:Sema().acquire`.
- */
-const ownerOf = (name: string): string => name.replace(/[^.:]*$/, '');
-
-/**
- * Whether a call may release what an earlier call acquired: it calls the earlier result, as `release()` does
- * after `release = await mutex.acquire()`, or another function of the same object.
- */
-const mayRelease = (later: string, earlier: string): boolean =>
-  later.startsWith(`${earlier}()`) || (later !== earlier && ownerOf(later) === ownerOf(earlier));
-
-/** Whether a library function, such as `mongoose:model().findById`, neither takes nor releases a lock. */
-const isReading = (name: string): boolean => looksLikeReading(name.slice(ownerOf(name).length));
 
 /** Matches library names such as `pg:Pool().query().rows.length`, `….rowCount` and `….prepare().get()`. */
 const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\)\.get\(\)$/;
@@ -128,10 +115,6 @@ class Locks {
    * `tail = tail.then(task)`.
    */
   readonly #reassignedValues = new Set<Value>();
-  /** The library functions that each entry point calls before a transaction, and after it. */
-  readonly #libraryCalls = new Map<Site, Record<'before' | 'after', Map<string, Site>>>();
-  /** The names of the library results that have been awaited, such as `async-sema:Sema().acquire()`. */
-  readonly #awaited = new Set<string | undefined>();
   /** The calls such as `db.transaction(callback)`. They are no lock, but a statement in one may take one. */
   readonly #databaseTransactions = new Set<Site>();
 
@@ -141,6 +124,7 @@ class Locks {
   readonly #sites = new Set<Site>();
   /** The calls of a client's `connect()`. */
   readonly #connects = new Set<Site>();
+  readonly #waits = new ReleasedWaits();
   readonly #helpers: SkippedHelpers;
   readonly #flags: SharedFlags;
   /** For each begin, the flags before it that turn out to be locks. */
@@ -197,33 +181,31 @@ class Locks {
     return this.#helpers.namesLock(call);
   }
 
-  #noteLibraryCall(name: string, { state, site }: Invocation): void {
-    const calls = this.#libraryCalls.get(entrySiteOf(site)) ?? { before: new Map(), after: new Map() };
-    this.#libraryCalls.set(entrySiteOf(site), calls);
-    const hasEndedTransaction = state.sessions.some(({ end }) => end);
-    calls[hasEndedTransaction ? 'after' : 'before'].set(name, site);
-  }
-
   readonly observer: Observer = {
-    branched: (state, test, { loopExit }, site) => {
+    branched: (_state, test, { loopExit }, site) => {
+      // The owner of `gate.isBusy` may be an import or an injected object that the analysis has not read.
+      for (const name of partsOf(test).flatMap((part) => fieldNameOf(part) ?? [])) this.#flags.noteRead(name);
       // A test of a shared or a local flag, as in `if (isBusy) return`. A loop's own test does not count.
       if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit && !isTestOfQuery(test)) {
-        this.#noteFlag(state, site);
+        this.#flags.noteUse(site);
       }
     },
-    readShared: (value) => {
-      if (value.kind !== 'constant') this.#reassignedValues.add(value);
+    readShared: (value, name) => {
+      this.#flags.noteRead(name);
+      if (value && value.kind !== 'constant') this.#reassignedValues.add(value);
     },
-    storedShared: (state, value, site) => {
+    storedShared: (state, value, site, target) => {
       const { at } = site;
       const isTestedCounter =
         hasFlag(value, Flag.Counter) &&
         mayBeTested(at, this.interpreter.project.moduleOf(at.file)?.functions ?? []);
       const isDeferred = state.get(value)?.kind === 'deferred';
+      // A skipped helper may take a lock with `running.add(name)`.
+      const setsFlag = isDeferred || isFlagOrPromise(value) || (!target && this.#helpers.isRunning);
       if (isTestedCounter || (isDeferred && !this.#isSetUpPromise(value))) this.#noteLock(state, site);
-      else if (isDeferred || isFlagOrPromise(value)) this.#noteFlag(state, site);
+      else if (setsFlag && this.#flags.isRead(target?.name)) this.#noteFlag(state, site);
       // `published++` and `lastCommit = Date.now()` release nothing.
-      if (!hasFlag(value, Flag.Counter | Flag.Volatile)) this.#flags.noteWrite(state, site);
+      if (!hasFlag(value, Flag.Counter | Flag.Volatile)) this.#flags.noteWrite(state, site, target?.name);
     },
     called: ({ name, invocation }) => {
       if (name === 'connect') this.#connects.add(invocation.site);
@@ -233,24 +215,27 @@ class Locks {
       this.#flags.noteStart(state, site);
     },
     awaited: (state, value, { site }) => {
-      const waitsForData = this.#isDatabaseStatement(value) || isPolledBatch(this.interpreter, value);
-      const mayWait = isUnknownWait(state, value) && !waitsForData && !isAfterOwnBegin(state, site);
       const isCached = this.#reassignedValues.has(value) || nameIn(untyped(value), 'shared') !== undefined;
+      const waitsForData = this.#isDatabaseStatement(value) || isPolledBatch(this.interpreter, value);
       if (isCached || this.#isSetUpPromise(value)) {
         this.#noteFlag(state, site);
-      } else if (mayWait && !this.#helpers.defer(value, site)) {
-        // `defer` sets aside the wait for a skipped function of the project, to judge it by its body later.
+      } else if (waitsForData || isAfterOwnBegin(state, site)) {
+        return;
+      } else if (isCallResult(value)) {
+        this.#waits.noteWait(value, site);
+        this.#helpers.noteWait(state, value, site);
+      } else if (isUnknownPromise(state, value)) {
         this.#noteLock(state, site);
       }
-      this.#awaited.add(libraryNameOf(value));
     },
     calledUnknown: (callee, call, isWrapper) => {
       const { state, site } = call;
       this.#helpers.noteCall(callee, call);
+      this.#waits.noteCall(callee, call);
       // A skipped `gate.leave()` may clear a flag.
-      if (callee.kind === 'closure' && hasWrites(this.interpreter, callee)) {
-        this.#flags.noteWrite(state, site);
-      }
+      const written = callee.kind === 'closure' ? writtenNamesOf(this.interpreter, callee) : [];
+      for (const flag of written) this.#flags.noteWrite(state, site, flag);
+
       const name = libraryNameOf(callee);
       const path = call.code?.path ?? [];
       // `db.transaction(callback)` is no lock, unless that database runs one transaction at a time.
@@ -262,7 +247,6 @@ class Locks {
       if (isWrapper) this.#noteLock(state, site);
       const isInDatabaseTransaction = site.chain.some((outer) => this.#databaseTransactions.has(outer));
       if (isInDatabaseTransaction && this.#mayLockRow(callee, call)) this.#noteLock(state, site, 'lock-name');
-      if (name !== undefined && !isReading(name)) this.#noteLibraryCall(name, call);
     },
   };
 
@@ -307,21 +291,9 @@ class Locks {
     return call && (this.#firstLocks.get(this.interpreter.entry) ?? silenceReasonAt(call, 'lock'));
   }
 
-  /**
-   * Where an entry point seems to take a library's lock: it awaits a library function before its
-   * transaction, and makes a call that may release it afterwards.
-   *
-   * @param call - If it is given, the release must be inside this call. The `db.end()` after
-   *   `await Promise.all(stores.map(backfill))` releases nothing between those calls.
-   */
-  libraryLockOf(entry: Site, call: Site | undefined): SilenceReason | undefined {
-    const { before = [], after = [] } = this.#libraryCalls.get(entry) ?? {};
-    const releases = [...after].filter(([, site]) => !call || isWithin(site, call));
-    const taken = [...before].find(
-      ([earlier]) =>
-        this.#awaited.has(`${earlier}()`) && releases.some(([later]) => mayRelease(later, earlier)),
-    );
-    return silenceReasonAt(taken?.[1], 'lock');
+  /** See {@link ReleasedWaits.lockOf}. */
+  releasedLockOf(entry: Site, call?: Site): SilenceReason | undefined {
+    return silenceReasonAt(this.#waits.lockOf(entry, call), 'lock');
   }
 }
 

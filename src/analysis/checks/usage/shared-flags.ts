@@ -2,12 +2,12 @@
  * Tells a shared flag or promise that is a lock from one that only sets something up on first use. It is a
  * lock in two cases:
  *
- *   tail = tail.then(transact);                  // a write after the begin releases it
+ *   tail = tail.then(transact);                  // it is read, and written after the begin
  *   if (hasStarted) return; hasStarted = true;   // the test turns a second call away
  *
  * Neither holds for `if (!isConnected) { await producer.connect(); isConnected = true; }`.
  */
-import { appendTo } from '../../../support/multimap.js';
+import { addTo, appendTo } from '../../../support/multimap.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type Fact, type State } from '../../domain/state.js';
 import { Flag, hasFlag, partsOf, type Value } from '../../domain/values.js';
@@ -40,10 +40,21 @@ export class SharedFlags {
    * For each begin and each call of `next()`, the tests of written state that every path to it has passed.
    */
   readonly #guards = new Map<Site, readonly Fact[]>();
-  /** The entry points that write shared state after their begin, or whose middleware does after `next()`. */
+  /** The names of the shared variables and fields that each entry point reads. */
+  readonly #read = new Map<Entry | undefined, Set<string>>();
+  /** The entry points that write one of those after their begin, or whose middleware does after `next()`. */
   readonly #releasing = new Set<Entry | undefined>();
 
   constructor(private readonly interpreter: Interpreter) {}
+
+  noteRead(name: string): void {
+    addTo(this.#read, this.interpreter.entry, name);
+  }
+
+  /** Whether the running entry point has read a location. An element of a collection has no name. */
+  isRead(name: string | undefined): boolean {
+    return name === undefined || this.#read.get(this.interpreter.entry)?.has(name) === true;
+  }
 
   noteUse(site: Site): void {
     const { entry } = this.interpreter;
@@ -61,7 +72,8 @@ export class SharedFlags {
   /**
    * Records a write to shared state. One in an error handler, such as `producer = undefined`, is no release.
    */
-  noteWrite({ marks, sessions, isOnSuccessPath }: State, site: Site): void {
+  noteWrite({ marks, sessions, isOnSuccessPath }: State, site: Site, name: string | undefined): void {
+    if (!this.isRead(name)) return; // as with `if (!isReady) throw …; …; lastId = id;`
     // A route inherits the mark from its middleware, so it must also have a start of its own.
     const isAfterNext = (marks & CALLED_NEXT) !== 0 && this.#startsBeside(site).length > 0;
     const isAfterStart = isAfterNext || sessions.some(({ begin }) => begin);

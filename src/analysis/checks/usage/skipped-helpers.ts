@@ -12,6 +12,7 @@ import {
 } from '../../name-guesses/locks.js';
 import { structuralValueOf } from '../../domain/reachability.js';
 import { entrySiteOf, Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
 import { ownersOf, partsOf, constantTextOf, type Value } from '../../domain/values.js';
 import { outerCall, type Invocation, type Interpreter } from '../../engine/interpreter.js';
 import { awaitValue, isCallResult } from '../../engine/promises.js';
@@ -55,20 +56,25 @@ export class SkippedHelpers {
     const { state, site } = call;
     const isReadable = callee.kind === 'closure' || this.interpreter.isLazy(callee);
     if (this.isRunning && !isReadable && this.namesLock(call)) this.noteLockByName(call);
-    // Only a helper that is called before the transaction can be its lock.
-    if (state.hasTransactionOrError || !isReadable) return;
+    // Only a call before the transaction can be its lock.
+    if (state.hasTransactionOrError) return;
     const key = structuralValueOf(this.interpreter.values, state, callee);
     if (this.#calls.get(key)?.call.site !== site) {
-      this.#calls.set(key, { callee, call: { ...call, state: state.fork() } });
+      // The body of a library's function cannot be read, so only its name or its SQL can say that it waits.
+      this.#calls.set(
+        key,
+        isReadable
+          ? { callee, call: { ...call, state: state.fork() } }
+          : { callee, call, mayLock: this.namesLock(call) },
+      );
     }
   }
 
-  /** If an awaited value is the result of a skipped helper, records it and returns true. */
-  defer(promise: Value, site: Site): boolean {
-    const helper =
-      isCallResult(promise) && this.#calls.get(ownersOf(promise).find((owner) => !isCallResult(owner)));
-    if (helper) addTo(this.#awaitedBy, entrySiteOf(site), helper);
-    return Boolean(helper);
+  /** Records an awaited result of a call. */
+  noteWait(state: State, promise: Value, site: Site): void {
+    const helper = this.#calls.get(ownersOf(promise).find((owner) => !isCallResult(owner)));
+    if (helper?.mayLock) this.noteLockByName({ ...helper.call, state });
+    else if (helper) addTo(this.#awaitedBy, entrySiteOf(site), helper);
   }
 
   /** The first call of a helper that an entry point has awaited, and that may be a lock. */
@@ -106,8 +112,8 @@ export class SkippedHelpers {
     const { interpreter } = this;
     const state = call.state.fork();
     const callee = interpreter.force(state, lazyCallee);
-    // A helper that is not executed here may wait for anything.
-    if (callee.kind !== 'closure' || this.#running.length === MAX_DEPTH) return true;
+    // An import may turn out to be a library's function, as with `export const db = new PrismaClient()`.
+    if (callee.kind !== 'closure' || this.#running.length === MAX_DEPTH) return this.namesLock(call);
     if (interpreter.project.isTransacting(callee.fn)) return true;
     // The analysis cannot tell what the loop in `acquireLock()` waits for.
     if (hasInstruction(callee.fn, 'repeat') && call.code?.path.some(looksLikeLock)) {

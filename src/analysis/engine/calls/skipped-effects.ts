@@ -57,11 +57,15 @@ const writesOf = oncePer((fn: IrFunction, module: IrModule | undefined): Writes 
 const writesIn = (interpreter: Interpreter, { fn }: Closure): Writes =>
   writesOf(fn, interpreter.project.moduleOf(fn.at.file));
 
-/** Whether a function assigns a variable of another function, or a field. */
-export function hasWrites(interpreter: Interpreter, closure: Closure): boolean {
+/** The names of the fields, and of other functions' variables, that a function assigns. */
+export function writtenNamesOf(interpreter: Interpreter, closure: Closure): string[] {
   const { variables, fields } = writesIn(interpreter, closure);
-  return variables.includes(true) || fields.length > 0;
+  const assigned = [...closure.fn.captures].filter((_, index) => variables[index]);
+  return [...assigned.map(({ name }) => name), ...fields];
 }
+
+export const hasWrites = (interpreter: Interpreter, closure: Closure): boolean =>
+  writtenNamesOf(interpreter, closure).length > 0;
 
 /**
  * The functions that a closure may call: those that it has captured or is given, and the methods and setters

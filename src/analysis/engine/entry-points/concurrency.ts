@@ -41,25 +41,26 @@ function countOf(call: Call, { module, sources }: Node): unknown {
   return typeof count === 'object' ? count.constant : undefined;
 }
 
-/** The counts of all calls of `prefetch()` in the package. Any of them may be for the consumer's channel. */
-function prefetchCounts({ project }: Interpreter): unknown[] {
+/** All calls of `prefetch()` in the package. Any of them may be for the consumer's channel. */
+function prefetchCalls({ project }: Interpreter): (readonly [Call, Node])[] {
   const modules = project.errorHandlerFiles().flatMap((file) => project.load(file) ?? []);
-  return modules.flatMap((module) =>
-    module.functions
-      .flatMap((fn) => nodesOf(fn, module))
-      .flatMap((node) => {
-        const { code } = node;
-        const isPrefetch = code.op === 'call' && PREFETCH.test(code.path.at(-1) ?? '');
-        return isPrefetch ? [countOf(code, node)] : [];
-      }),
-  );
+  return modules
+    .flatMap((module) => module.functions.flatMap((fn) => nodesOf(fn, module)))
+    .flatMap((node) => {
+      const { code } = node;
+      return code.op === 'call' && PREFETCH.test(code.path.at(-1) ?? '') ? [[code, node] as const] : [];
+    });
 }
 
 const NO_EVENT = /^$/;
 
 /** A channel delivers without a limit, unless it has a prefetch count. */
 function deliversSeveral(interpreter: Interpreter, call: Invocation): boolean {
-  const counts = prefetchCounts(interpreter);
+  // The count limits unacknowledged messages, and with `noAck` there are none.
+  const noAck = call.args[2] && call.state.get(call.args[2])?.fields.get('noAck');
+  if (noAck && constantOf(noAck) === true) return true;
+
+  const counts = prefetchCalls(interpreter).map(([code, node]) => countOf(code, node));
   if (counts.length > 0) return counts.every(isAboveOne);
 
   // A package may set the count of a channel that it has made, or that it gets: `await configure(channel)`.
@@ -84,6 +85,16 @@ export function concurrencyOfCall(
       return constantOf(interpreter.force(state, given));
     }),
   );
+}
+
+/**
+ * Whether a handler's jobs come in addition to those of the queue's other handlers. They do not after
+ * `channel.prefetch(1, true)`, which limits the whole channel, or with Bull's `process(name, 0, handler)`.
+ */
+export function runsBesideOthers(interpreter: Interpreter, queue: JobQueue, { args }: Invocation): boolean {
+  if (!queue.hasPrefetch) return args.every((arg) => constantOf(arg) !== 0);
+  const calls = prefetchCalls(interpreter);
+  return calls.length > 0 && calls.every(([code]) => code.args.length === 1);
 }
 
 /** The setting that lets jobs overlap in a decorator such as `@Processor('orders', { concurrency: 10 })`. */

@@ -263,7 +263,7 @@ function loadShared(
   const writers = isMethod ? [] : interpreter.project.propertyWriters(name);
   if (isMethod || (writers.length === 0 && !shape)) return undefined; // it keeps its initial value
   if (isConstantColumn(interpreter, address, name)) return undefined;
-  if (value && writers.length > 0) interpreter.events.readShared(value);
+  if (writers.length > 0) interpreter.events.readShared(value, name);
   const closureOf = (fn: IrFunction): Value | undefined =>
     methodAround(state, address, fn) ?? closureBeside(interpreter, address, fn, position);
   const values = initialValues(interpreter, {
@@ -540,7 +540,10 @@ function storeInPatch(
   // A property that is set on the error itself is not shared state, but the error then holds the value.
   if (!isErrorPath(address)) {
     noteExitCode(interpreter, address, name, site);
-    onSharedStore(interpreter, state, overwritten(state, address, name), value, site, address);
+    onSharedStore(interpreter, state, overwritten(state, address, name), value, site, {
+      name,
+      owner: address,
+    });
   }
   noteSharedAssignment(interpreter, state, address, name, value, site);
   releaseUnknownProducer(interpreter, state, address, name, value, site);

@@ -6,7 +6,7 @@ import { Flag, ownersOf, shapeOf, constantTextOf, type Shape, type Value } from 
 import type { IrFunction, Variable } from '../../ir/instructions.js';
 import { UNROLLING } from '../collections/collections.js';
 import { errorsIn, surface } from '../errors/error-flow.js';
-import type { Frame, Interpreter, Position } from '../interpreter.js';
+import type { Frame, Interpreter, Position, SharedTarget } from '../interpreter.js';
 import { isRemovalOnSuccess } from '../collections/queues.js';
 import { noteEffect } from '../errors/reactions.js';
 import { noteSharedAssignment } from '../self-clearing-promises.js';
@@ -130,7 +130,7 @@ export function readVariable(
   // This path has not assigned the variable, so it has whatever other entry points may have left in it.
   const initial = state.shared.get(address)?.items[0];
   if (initial && initial.kind !== 'constant' && variable.writers.length === 0) return initial;
-  if (initial) interpreter.events.readShared(initial);
+  interpreter.events.readShared(initial, variable.name);
   const shape = declaredShape(interpreter, scope, variable);
   const closureOf = (fn: IrFunction): Value | undefined =>
     closureIn(interpreter, scopes.slice(0, variable.depth + 1), fn);
@@ -178,9 +178,9 @@ export function onSharedStore(
   before: Value | undefined,
   value: Value,
   site: Site,
-  owner?: Value,
+  target?: SharedTarget,
 ): void {
-  interpreter.events.storedShared(state, value, site, owner);
+  interpreter.events.storedShared(state, value, site, target);
   if (before && before !== value) interpreter.host.released(state, before, site);
   // A count such as `failures++` neither surfaces an error nor is a reaction to it.
   if (value.flags & Flag.Counter) return;
@@ -211,7 +211,7 @@ export function writeVariable(
   const isOuterVariable = scope !== frame.site;
   if (isOuterVariable && (variable.depth === 0 || state.shared.has(address))) {
     noteSharedAssignment(interpreter, state, address, '', value, site);
-    onSharedStore(interpreter, state, state.get(address)?.items[0], value, site);
+    onSharedStore(interpreter, state, state.get(address)?.items[0], value, site, { name: variable.name });
   }
   state.set(address, cell(value));
   // Update the shared heap too, because a handler that was registered earlier can run after this assignment.

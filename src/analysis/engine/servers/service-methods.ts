@@ -1,8 +1,22 @@
 /* The handlers of a gRPC service: `server.addService(definition, { placeOrder })`. */
+import { encloses } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { Value } from '../../domain/values.js';
+import type { IrFunction } from '../../ir/instructions.js';
+import { instructionsOf } from '../../ir/uses.js';
 import { functionsIn } from '../calls/reached-code.js';
 import type { Interpreter } from '../interpreter.js';
+
+/** Whether a function mentions a method of the implementation. `db.create()` is another object's. */
+function usesMethod(interpreter: Interpreter, { names, at }: IrFunction, name: string): boolean {
+  if (!names.has(name)) return false;
+  const module = interpreter.project.moduleOf(at.file);
+  const body = module?.functions.filter((fn) => encloses(at, fn.at)) ?? [];
+  const paths = instructionsOf(body, 'call').flatMap(({ path }) => (path.at(-1) === name ? [path] : []));
+  const isOnOtherObject = ([root = '', ...rest]: readonly string[]): boolean =>
+    rest.length > 1 || (rest.length === 1 && module?.imports.has(root) === true);
+  return paths.length === 0 || !paths.every(isOnOtherObject);
+}
 
 /**
  * The methods of an implementation that the server calls. Only the `.proto` file lists them, so a method that
@@ -20,7 +34,7 @@ export function serviceMethodsOf(interpreter: Interpreter, state: State, given: 
   return members.flatMap(({ name, member }) => {
     const [fn] = functionsIn(member);
     if (!fn || fn.isPrivate || fn.parameters.length === 0) return [];
-    if (functions.some((other) => other !== fn && other.names.has(name))) return [];
+    if (functions.some((other) => other !== fn && usesMethod(interpreter, other, name))) return [];
     return prototype ? interpreter.values.bound(member, implementation) : member;
   });
 }

@@ -1,7 +1,7 @@
 /* Records how each operation is reached: by which entry point, and whether it is behind a lock. */
 import type { CheckContext } from '../../checks/check.js';
 import { locksOf, MAY_HOLD_LOCK } from '../../checks/usage/locks.js';
-import type { Site } from '../../domain/sites.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrFunction } from '../../ir/instructions.js';
 import { kindOf } from '../../kafka/api.js';
 import type { Observer } from '../../kafka/events.js';
@@ -42,9 +42,11 @@ export function recordContexts(
       contexts.set(site, { entry, mayBeSerialised, connectsOwner: connecting.has(entry) });
     },
     finish() {
-      // Whether a flag is a lock depends on the code after the begin.
+      // Whether a flag or a wait is a lock depends on the code after the begin.
+      const locks = locksOf(interpreter);
       for (const [site, context] of contexts) {
-        if (locksOf(interpreter).flagLockOf(site)) contexts.set(site, { ...context, mayBeSerialised: true });
+        if (locks.flagLockOf(site) ?? locks.releasedLockOf(entrySiteOf(site)))
+          contexts.set(site, { ...context, mayBeSerialised: true });
       }
     },
   };

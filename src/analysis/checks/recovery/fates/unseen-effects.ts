@@ -119,8 +119,8 @@ export class UnseenEffects {
       }
       if (looksLikeResponse(path)) addTo(this.#calls, 'response', call.site);
     },
-    storedShared: (state, _value, site, owner) => {
-      if (isOfRequest(this.interpreter, owner)) this.#requestWrites.add(site);
+    storedShared: (state, _value, site, target) => {
+      if (isOfRequest(this.interpreter, target?.owner)) this.#requestWrites.add(site);
       else this.#noteUnexplained(state, site);
     },
     step: ({ errors }, taint, kind, site) => {

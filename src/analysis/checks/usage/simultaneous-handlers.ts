@@ -1,0 +1,102 @@
+/*
+ * Finds the handlers that are known to run at the same time, although each runs one call at a time: those of
+ * two consumers, of two workers, or of a worker and a scheduled job.
+ *
+ *   new Worker('orders', publishOrder);
+ *   new Worker('refunds', publishRefund);
+ *
+ * Handlers that exclude each other do not count, as in `if (mode === 'orders') … else …`. Nor does one that
+ * is started after another has been stopped.
+ */
+import { appendTo } from '../../../support/multimap.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
+import { newMark, type Fact } from '../../domain/state.js';
+import { stops } from '../../domain/stopping-methods.js';
+import { libraryNameOf, union, type Value } from '../../domain/values.js';
+import { runsBesideOthers } from '../../engine/entry-points/concurrency.js';
+import type { Interpreter, Invocation } from '../../engine/interpreter.js';
+import type { ClientCall } from '../../kafka/events.js';
+
+/** The path has started a handler, and has stopped nothing since. */
+const RUNNING = newMark();
+
+interface Start {
+  /** What calls the handler. Two handlers with the same caller are not known to overlap. */
+  readonly caller: Value | Site | 'scheduler';
+  readonly isConsumer: boolean;
+  readonly entry: Site;
+  /** The conditions under which it is started. */
+  readonly facts: readonly Fact[];
+  /** Another handler was running by then. */
+  readonly isLater: boolean;
+}
+
+const implies = (facts: readonly Fact[], others: readonly Fact[]): boolean =>
+  others.every((other) => facts.some(({ term, holds }) => term === other.term && holds === other.holds));
+
+const areSimultaneous = (a: Start, b: Start): boolean =>
+  a.caller !== b.caller &&
+  a.entry === b.entry &&
+  (a.isLater || b.isLater) &&
+  (implies(a.facts, b.facts) || implies(b.facts, a.facts));
+
+export class SimultaneousHandlers {
+  readonly #ofHandler = new Map<Value, Start[]>();
+  readonly #ofProducer = new Map<Value, readonly Start[]>();
+  /** For each producer, the first decorated method that has used it, such as one with `@Process('a')`. */
+  readonly #decorated = new Map<Value, Value>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  #start({ state, site, args }: Invocation, caller: Start['caller'], isConsumer: boolean): void {
+    const isLater = (state.marks & RUNNING) !== 0;
+    const start = { caller, isConsumer, entry: entrySiteOf(site), facts: state.facts, isLater };
+    state.marks |= RUNNING;
+    for (const arg of args) {
+      for (const handler of state.get(arg)?.fields.values() ?? []) appendTo(this.#ofHandler, handler, start);
+      appendTo(this.#ofHandler, arg, start);
+    }
+  }
+
+  /** Records a call such as `consumer.run({ eachMessage })`. */
+  noteConsumer({ receiver, invocation }: ClientCall, isAfterStop: boolean): void {
+    const { state, args } = invocation;
+    if (isAfterStop) state.marks &= ~RUNNING;
+    if (args.length > 0 && state.isOnSuccessPath) this.#start(invocation, receiver, true);
+  }
+
+  /** Records a call such as `new Worker(name, handler)` or `worker.close()`. */
+  noteLibraryCall(callee: Value, call: Invocation): void {
+    const { models } = this.interpreter;
+    const { state, site, args, code } = call;
+    const name = libraryNameOf(callee);
+    if (name === undefined || !state.isOnSuccessPath) return;
+    if (stops(code?.path.at(-1) ?? '', 'library')) state.marks &= ~RUNNING;
+
+    const [first] = args;
+    if (!first || !models.entryKindOf(name, site.at.file)) return;
+    const queue = models.jobQueueOf(name, state.get(first)?.fields);
+    // Two schedules may never meet. A loop may start one worker for each name.
+    if (models.isScheduler(name)) this.#start(call, 'scheduler', false);
+    else if (queue && runsBesideOthers(this.interpreter, queue, call))
+      this.#start(call, site.child(first, site.at), false);
+  }
+
+  /** Records that the running handler uses a producer, and says with which kind of handler it shares that. */
+  noteUse(producer: Value): 'consumers' | 'jobs' | undefined {
+    const { entry } = this.interpreter;
+    if (!entry) return undefined;
+    if (entry.isDecoratedWorker) {
+      const first = this.#decorated.get(producer) ?? entry.callee;
+      this.#decorated.set(producer, first);
+      return first === entry.callee ? undefined : 'jobs';
+    }
+
+    const starts = this.#ofHandler.get(entry.callee) ?? [];
+    const users = union(this.#ofProducer.get(producer) ?? [], starts);
+    this.#ofProducer.set(producer, users);
+    const rivals = users.filter((other) => starts.some((start) => areSimultaneous(start, other)));
+    if (rivals.length === 0) return undefined;
+    return [...starts, ...rivals].every(({ isConsumer }) => isConsumer) ? 'consumers' : 'jobs';
+  }
+}
