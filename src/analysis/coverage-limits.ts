@@ -116,7 +116,7 @@ export const MAX_VERIFIED_IMPORTERS = 6;
 /**
  * How many of a file's importers, direct or not, are looked at and how many of those are analysed, to see
  * whether they recover its producer or complete its transaction.
- * Notice: `check` has a note, and the rules give no warning.
+ * Notice: a `step-limit` note, if a report or a warning depends on the importers.
  */
 export const MAX_VISITED_IMPORTERS = 100;
 export const MAX_ANALYSED_IMPORTERS = 12;
@@ -185,7 +185,7 @@ export const MAX_STEPS_TO_REFINE = 10_000;
  * The most times that one function is queued as an entry point, with different captured values or receivers.
  * A factory could otherwise queue its closure without end. A mistake that only a further instance has is
  * missed.
- * Notice: none.
+ * Notice: a `step-limit` note, if a further instance leads to other code.
  */
 export const MAX_ACTIVATIONS = 3;
 

@@ -2,7 +2,8 @@
 
 import { MAX_ROWS } from '../../coverage-limits.js';
 import { heapObject, type HeapObject } from '../../domain/heap.js';
-import { structuralValueOf, isKeptInJoin } from '../../domain/reachability.js';
+import { structuralValueOf, isKeptInJoin, reachable } from '../../domain/reachability.js';
+import { isRelevant } from '../calls/relevant-calls.js';
 import type { Site } from '../../domain/sites.js';
 import { MAX_FACTS, newMark, type State } from '../../domain/state.js';
 import {
@@ -237,8 +238,10 @@ function iteratedElementsOf(
   if (isTable && list?.isExact) return { items: list.items, isExact: true, freshTerms: [] };
 
   const elements = elementsOf(interpreter, state, source);
-  const isLong = !isTable && elements.items.length > MAX_UNROLLED && !elements.items.some(isKeptInJoin);
-  if (!isLong) return elements;
+  if (isTable || elements.items.length <= MAX_UNROLLED || elements.items.some(isKeptInJoin)) return elements;
+  // The functions in `Object.entries(handlers)` may run transactions.
+  const parts = reachable(interpreter.values, state, elements.items, 'data');
+  if ([...parts].some((part) => isRelevant(interpreter, part))) return elements;
 
   // A long list of untracked data is not unrolled. One unknown element represents all of them.
   const element = elementOfLong(interpreter, state, source);

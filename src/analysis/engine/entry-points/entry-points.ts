@@ -47,11 +47,25 @@ const hasProducerPerCall = (constructor: IrFunction): boolean =>
   constructor.decorators.some(({ options }) => options.has('scope')) &&
   instructionsOf([constructor], 'call').some((call) => looksLikeProducer(calleeNameOf(call)));
 
+/** Whether an instance of a function, such as `(job) => handler(job)`, leads to code that no other does. */
+function hasOtherCode(interpreter: Interpreter, entry: Entry, others: readonly Entry[]): boolean {
+  const functionsOf = (entries: readonly Entry[]): IrFunction[] => {
+    const starts = entries.flatMap(({ callee, receiver }) => (receiver ? [callee, receiver] : callee));
+    const parts = reachable(interpreter.values, new State(interpreter.shared), starts, 'all');
+    return [...parts].flatMap((part) =>
+      part.kind === 'closure' && isRelevant(interpreter, part) ? part.fn : [],
+    );
+  };
+  const known = new Set(functionsOf(others));
+  return functionsOf([entry]).some((fn) => !known.has(fn));
+}
+
 export class EntryPoints {
   readonly #queue: Entry[] = [];
   /** How each function was last queued. */
   readonly #kinds = new Map<Value, EntryKind>();
-  readonly #activations = new Map<IrFunction, number>();
+  /** The entry points that each function has been queued as. */
+  readonly #activations = new Map<IrFunction, Entry[]>();
   /** Methods that become entry points only if no analysed code calls them. */
   readonly #internalMethods: Entry[] = [];
   /**
@@ -189,7 +203,8 @@ export class EntryPoints {
     if (queue && isSupervised(this.interpreter, entry.callee, queue, supervisor)) {
       return concurrency === undefined ? undefined : { ...entry, kind: 'callback', concurrency, middleware };
     }
-    return kind && { ...entry, kind, concurrency, isScheduled, isController, middleware };
+    const isDecoratedWorker = queue !== undefined && registering.options.get('concurrency') !== 0;
+    return kind && { ...entry, kind, concurrency, isScheduled, isController, isDecoratedWorker, middleware };
   }
 
   /** If a framework or a platform calls an exported function, the entry point as that calls it. */
@@ -232,9 +247,13 @@ export class EntryPoints {
       return;
     }
 
-    const count = this.#activations.get(fn) ?? 0;
-    this.#activations.set(fn, count + 1);
-    if (count >= MAX_ACTIVATIONS) return;
+    const activations = this.#activations.get(fn) ?? [];
+    if (activations.length >= MAX_ACTIVATIONS) {
+      if (hasOtherCode(this.interpreter, entry, activations))
+        this.interpreter.coverage.dropped.add(entry.at ?? fn.at);
+      return;
+    }
+    this.#activations.set(fn, [...activations, entry]);
 
     const isInternal = entry.kind === 'exported' && (fn.isPrivate || this.#isCalledMethod(entry, fn));
     if (isInternal) this.#internalMethods.push(entry);

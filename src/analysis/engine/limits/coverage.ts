@@ -38,6 +38,8 @@ export class Coverage {
   readonly scheduled = new Set<IrFunction>();
   /** The entry points that were left out because they have no hazard. */
   readonly harmless = new Set<IrFunction>();
+  /** The functions that were entry points too often, so that some of the code that they call was left out. */
+  readonly dropped = new Set<Location>();
   #current: IrFunction;
 
   /**

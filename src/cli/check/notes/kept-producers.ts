@@ -13,7 +13,8 @@ import { asksForRecovery } from '../../../rules/no-unrecovered-producer.js';
 import type { LintedFile, SourceFile } from '../../source-file.js';
 import { recipePointer } from '../recipe-pointer.js';
 import { producerApiOf } from '../recreation.js';
-import { KEPT_PRODUCER_NOTE, type Note } from '../result.js';
+import { KEPT_PRODUCER_NOTE, UNCHECKED, type Note } from '../result.js';
+import { OMISSIONS } from './omissions.js';
 
 const SEARCH_IS_CUT = ' Not every importer of this file was analysed, and one of them may recover.';
 
@@ -31,20 +32,29 @@ export const keptProducerNotes = (
   files: ExaminedFiles,
   invocation: string,
 ): Note[] =>
-  keptProducersOf(sourceCode, context, asksForRecovery(Object.values(rules)), files).map((kept) => {
-    const { node, producer, client, calledBy, isSearchCut } = kept;
-    const { problem, help } = KEPT_PRODUCER_MESSAGES[messageIdOf(kept)];
-    const wording = { problem: isSearchCut ? problem + SEARCH_IS_CUT : problem, help };
-    const recipe = RECIPES[calledBy];
-    return {
-      kind: KEPT_PRODUCER_NOTE,
-      file: file.name,
-      line: node.loc.start.line,
-      message: filledIn(joined(wording), placeholdersOf(kept, realPathOf(context.cwd))),
-      asWarning: { rule: 'no-unrecovered-producer', column: node.loc.start.column + 1 },
-      producerKey: producer,
-      // The steps for recreating a producer do not apply to a consumer.
-      ...(calledBy !== 'consumer' && { recreate: producerApiOf(client) }),
-      ...(recipe && recipePointer(recipe, client, file, invocation)),
-    };
-  });
+  keptProducersOf(sourceCode, context, asksForRecovery(Object.values(rules)), files).flatMap(
+    (kept): Note[] => {
+      const { node, producer, client, calledBy, isSearchCut } = kept;
+      const { problem, help } = KEPT_PRODUCER_MESSAGES[messageIdOf(kept)];
+      const wording = { problem: isSearchCut ? problem + SEARCH_IS_CUT : problem, help };
+      const recipe = RECIPES[calledBy];
+      const note: Note = {
+        kind: KEPT_PRODUCER_NOTE,
+        file: file.name,
+        line: node.loc.start.line,
+        message: filledIn(joined(wording), placeholdersOf(kept, realPathOf(context.cwd))),
+        asWarning: { rule: 'no-unrecovered-producer', column: node.loc.start.column + 1 },
+        producerKey: producer,
+        // The steps for recreating a producer do not apply to a consumer.
+        ...(calledBy !== 'consumer' && { recreate: producerApiOf(client) }),
+        ...(recipe && recipePointer(recipe, client, file, invocation)),
+      };
+      const omission = {
+        kind: UNCHECKED,
+        file: file.name,
+        line: node.loc.start.line,
+        ...OMISSIONS.importers,
+      } as const;
+      return isSearchCut ? [note, omission] : [note];
+    },
+  );

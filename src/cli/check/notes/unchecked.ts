@@ -31,6 +31,7 @@ import {
   type CallerNote,
   type CheckedFiles,
 } from './unchecked-callers.js';
+import { OMISSIONS } from './omissions.js';
 import { decoratorNotes } from './unchecked-decorators.js';
 import { silentPackageNotes } from './unchecked-packages.js';
 import { searchedFileOf, type RunFile } from '../run-file.js';
@@ -50,6 +51,7 @@ const isLinkedTo = ({ file, root }: RunFile, target: string): boolean =>
 export class UncheckedNotes {
   readonly #untraced: UncheckedTransaction[] = [];
   readonly #decorators: Note[] = [];
+  readonly #omissions: CallerNote[] = [];
   /** The files whose imports are followed: those of a Kafka project with the setting `crossFile`. */
   readonly #importers: RunFile[] = [];
   /** Every file of the run, by its real path. */
@@ -73,6 +75,8 @@ export class UncheckedNotes {
     if (crossFile && isKafkaProject && !isComponent(name)) this.#importers.push(place);
     this.#places.set(file, place);
     if (analysis) this.#decorators.push(...decoratorNotes(place, linted.sourceCode, analysis));
+    for (const { at, limit } of analysis?.omissions ?? [])
+      this.#omissions.push({ at, cause: OMISSIONS[limit] });
 
     const parsed =
       linted ?? (mayHaveUntracedBegin(text, isKafkaProject) ? parseSourceFile(source) : undefined);
@@ -156,6 +160,7 @@ export class UncheckedNotes {
       notes.push(...unresolvedImportNotes(withoutNote, begins));
       notes.push(...this.#untracedCallNotes(begins, followed, hasNoNote));
     }
+    notes.push(...this.#callerNotes(this.#omissions));
     notes.push(...this.#decorators, ...unsearchedImporterNotes(this.#importers));
     // With the setting `crossFile` off, a file has no root, and its package is not searched.
     const transacting = begins.map(({ entry }) => entry.file).filter((file) => this.files.get(file)?.root);
