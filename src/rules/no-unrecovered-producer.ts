@@ -36,7 +36,7 @@ export const noUnrecoveredProducer = (allRules: () => readonly Rule[]): Rule => 
   meta: {
     type: 'suggestion',
     docs: {
-      description: 'disallow keeping a producer after a failed commit or send, unless a recovery is seen',
+      description: 'disallow keeping a producer after a failed transaction, unless a recovery is seen',
       preset: 'strict',
       warnsInStrict: true,
       url: documentationUrl(name),

@@ -5,14 +5,12 @@ import type { Wording } from './diagnostics.js';
 import { recoveryAfterAbort } from './recovery-advice.js';
 import type { Advice } from './remedies.js';
 
-const PROBLEM =
-  'A failed {{operation}} can leave {{producer}} unusable, and no recovery was found{{reaction}}.';
+const PROBLEM = '{{danger}}, and no recovery was found{{reaction}}.';
 
 export const KEPT_PRODUCER_MESSAGES = {
   kept: { problem: PROBLEM, help: '{{recovery}} If a consumer calls this, always exit.' },
   unfollowed: {
-    problem:
-      'A failed {{operation}} can leave {{producer}} unusable, and the callers that may recover were not followed.',
+    problem: '{{danger}}, and the callers that may recover were not followed.',
     help: '{{recovery}} If a consumer calls this, always exit. If a function of yours recovers, list it in the setting `surface`.',
   },
   inConsumer: { problem: PROBLEM, help: '{{recovery}}' },
@@ -23,6 +21,13 @@ export function messageIdOf(kept: KeptProducer): keyof typeof KEPT_PRODUCER_MESS
   if (kept.calledBy === 'consumer') return 'inConsumer';
   if (kept.calledBy === 'timer') return 'inTimer';
   return kept.hasUnfollowedCallers && !kept.reaction ? 'unfollowed' : 'kept';
+}
+
+function dangerOf({ operation, name, isAborted }: KeptProducer): string {
+  const producer = name === undefined ? 'the producer' : `\`${name}\``;
+  return isAborted
+    ? `After an abort, ${producer} can lose the next record that it sends`
+    : `A failed ${operation} can leave ${producer} unusable`;
 }
 
 function reactionText({ reaction }: KeptProducer, folder: string | undefined): string {
@@ -55,8 +60,7 @@ function recoveryOf(kept: KeptProducer): Advice {
 
 /** @param folder - Other files are named relative to it. By default, that is the linted file's folder. */
 export const placeholdersOf = (kept: KeptProducer, folder?: string): Record<string, Advice> => ({
-  operation: kept.operation,
-  producer: kept.name === undefined ? 'the producer' : `\`${kept.name}\``,
+  danger: dangerOf(kept),
   reaction: reactionText(kept, folder),
   recovery: recoveryOf(kept),
 });

@@ -117,6 +117,7 @@ const NOT_FAKED = [
   'parallelSends',
   'secondAbortCuresRefusedAbort',
   'abortProves',
+  'losesRecordAfterAbort',
   'renewedByReconnect',
   'canReconnect',
   'hasAbortableAbort',
