@@ -15,18 +15,23 @@ import { resolve } from 'node:path';
 import { counted } from '../terminal/counted.js';
 import { isInside } from '../../analysis/project/file-system.js';
 import { quoted } from '../invocation.js';
-import { allowedIn, writeBaseline, type BaselineFile, type Entries } from './baseline-file.js';
+import {
+  allowedIn,
+  withCounts,
+  writeCounts,
+  type BaselineFile,
+  type Entries,
+  type NewCount,
+} from './baseline-file.js';
 import type { CheckRun } from './check-files.js';
 import { lintWithRecordedRules } from './recorded-errors.js';
 import type { CheckResult, Note, Report } from './result.js';
 import type { Severities } from './severities.js';
 import { DEFAULT_RULE_IDS, idOfRule } from '../rule-ids.js';
 
-export interface CountChange {
-  readonly file: string;
+export interface CountChange extends NewCount {
   readonly rule: string;
   readonly before: number;
-  readonly after: number;
   /** Whether the source file is gone. */
   readonly isDeleted: boolean;
 }
@@ -94,51 +99,55 @@ function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options:
 
 /**
  * The tallies of the files that were checked or deleted. A file that is missing outside of the run's paths
- * does not count as deleted, because the checkout may be sparse.
+ * does not count as deleted, because the checkout may be sparse. Nor does one whose name may start at
+ * another folder.
  */
 function talliesOf(run: CheckRun, baseline: BaselineFile, options: BaselineOptions): Tally[] {
   const isDeleted = (path: string): boolean =>
-    !existsSync(path) && options.folders.some((folder) => isInside(folder, path));
+    !baseline.mayHaveForeignNames &&
+    !existsSync(path) &&
+    options.folders.some((folder) => isInside(folder, path));
   return [...new Set([...baseline.entries.keys(), ...run.result.reports.map(({ file }) => file)])]
     .filter((file) => run.checked.has(file) || isDeleted(resolve(baseline.cwd, file)))
     .flatMap((file) => talliesIn(file, run, baseline, options));
 }
 
 /** Only recording raises a count. Both recording and pruning lower one that is too high. */
-function updatedCount({ errors, countInUse }: Tally, count: number, isRecorded: boolean): number {
+function updatedCount(
+  { rule, errors, countInUse }: Tally,
+  count: number,
+  { mayHaveForeignNames }: BaselineFile,
+  { recorded, prunes }: BaselineOptions,
+): number {
+  const isRecorded = recorded.includes(rule);
   if (isRecorded && errors.length > count) return errors.length;
-  return Math.min(count, countInUse);
+  // With foreign names, the entry `src/index.js` may be that of another package.
+  const lowers = prunes || (isRecorded && !mayHaveForeignNames);
+  return lowers ? Math.min(count, countInUse) : count;
 }
 
 /**
  * Records or prunes entries, if the options ask for it. Returns the entries that now apply, and the reasons
  * why the file could not be written.
  */
-function updateBaseline(
+async function updateBaseline(
   tallies: readonly Tally[],
   baseline: BaselineFile,
-  { recorded, prunes, conflictOf }: BaselineOptions,
-): { entries: Entries; failures: string[] } {
-  const entries = new Map(baseline.entries);
-  const hasFileToPrune = prunes && baseline.text !== undefined;
-  if (recorded.length === 0 && !hasFileToPrune) return { entries, failures: [] };
-  const changes: CountChange[] = [];
-  for (const tally of tallies) {
+  options: BaselineOptions,
+): Promise<{ entries: Entries; failures: string[] }> {
+  const { entries, location, text } = baseline;
+  const changes = tallies.flatMap((tally): CountChange[] => {
     const { file, rule, ruleId, isDeleted, isErrorRule } = tally;
-    const isRecorded = recorded.includes(rule);
-    if (!isErrorRule || !(isRecorded || prunes)) continue;
-    const ofFile = new Map(entries.get(file));
-    const before = ofFile.get(ruleId)?.count ?? 0;
-    const after = updatedCount(tally, before, isRecorded);
-    if (after > 0) ofFile.set(ruleId, { count: after });
-    else ofFile.delete(ruleId);
-    entries.set(file, ofFile);
-    if (after !== before) changes.push({ file, rule, before, after, isDeleted });
-  }
-  const conflict = conflictOf(changes);
-  return conflict === undefined
-    ? { entries, failures: writeBaseline(baseline, entries) }
-    : { entries: baseline.entries, failures: [`${baseline.location}: ${conflict}`] };
+    const before = entries.get(file)?.get(ruleId)?.count ?? 0;
+    const after = isErrorRule ? updatedCount(tally, before, baseline, options) : before;
+    return after === before ? [] : [{ file, rule, ruleId, before, after, isDeleted }];
+  });
+  const createsFile = text === undefined && options.recorded.length > 0;
+  if (changes.length === 0 && !createsFile) return { entries, failures: [] };
+
+  const conflict = options.conflictOf(changes);
+  if (conflict !== undefined) return { entries, failures: [`${location}: ${conflict}`] };
+  return { entries: withCounts(entries, changes), failures: await writeCounts(baseline, changes) };
 }
 
 const isExceeded = ({ errors, recordedElsewhere }: Tally, allowed: number): boolean =>
@@ -166,10 +175,14 @@ function requiredPruneCommand(
 }
 
 /** The result without the recorded errors, and with a note on each count that is too low or too high. */
-export function applyBaseline(run: CheckRun, baseline: BaselineFile, options: BaselineOptions): CheckResult {
+export async function applyBaseline(
+  run: CheckRun,
+  baseline: BaselineFile,
+  options: BaselineOptions,
+): Promise<CheckResult> {
   const { result } = run;
   const tallies = talliesOf(run, baseline, options);
-  const { entries, failures } = updateBaseline(tallies, baseline, options);
+  const { entries, failures } = await updateBaseline(tallies, baseline, options);
   const allowedFor = ({ file, ruleId }: Tally): number | undefined => entries.get(file)?.get(ruleId)?.count;
   const hidden = new Set(tallies.flatMap((tally) => hiddenErrorsOf(tally, allowedFor(tally) ?? 0)));
 

@@ -11,7 +11,7 @@ import { progressOn } from '../terminal/progress.js';
 import { ruleNamed } from '../rule-pages.js';
 import type { Io } from '../terminal/io.js';
 import { UsageError } from '../usage-error.js';
-import { readBaseline, type BaselineFile } from './baseline-file.js';
+import { readBaseline } from './baseline-file.js';
 import { applyBaseline, type BaselineOptions } from './baseline.js';
 import { checkFiles, type CheckRun } from './check-files.js';
 import { baselineConflict, commentNotes } from './eslint-conflicts.js';
@@ -57,17 +57,11 @@ function warningLimit(value = '-1'): number {
 type Values = ReturnType<typeof parsed<typeof OPTIONS>>['values'];
 
 /** The command lines of `check --preset eslint` and of ESLint, each with the options of this run. */
-function commandLinesOf(
-  values: Values,
-  { invocation }: Io,
-  { cwd, folder }: BaselineFile,
-): BaselineOptions['commands'] {
+function commandLinesOf(values: Values, { invocation }: Io): BaselineOptions['commands'] {
   const repeated = (name: 'config' | 'suppressions-location' | 'settings' | 'rule'): string[] =>
     [values[name] ?? []].flat().map((value) => `--${name} ${quoted(value)}`);
   const shared = [...repeated('config'), ...repeated('suppressions-location')];
   const launcher = process.versions['pnp'] === undefined ? 'npx --no --' : 'yarn run';
-  // ESLint reads only the suppressions file of its working directory.
-  const changeFolder = folder === cwd ? [] : [`cd ${relativePath(folder, cwd)} &&`];
   return {
     check: [
       `${invocation} check --preset eslint`,
@@ -75,7 +69,7 @@ function commandLinesOf(
       ...repeated('settings'),
       ...repeated('rule'),
     ].join(' '),
-    eslint: [...changeFolder, `${launcher} eslint .`, ...shared].join(' '),
+    eslint: [`${launcher} eslint .`, ...shared].join(' '),
   };
 }
 
@@ -123,8 +117,8 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
 
   const location = values['suppressions-location'];
   const recorded = rulesToRecord(values);
-  const mustExist = location !== undefined && recorded.length === 0;
-  const baseline = readBaseline(location, io.cwd, mustExist);
+  const isRequired = location !== undefined && recorded.length === 0;
+  const baseline = readBaseline(io.cwd, { given: location, isESLint, isRequired });
   const eslint = isESLint ? undefined : eslintSetUpOf(io.cwd);
   const configuration = await loadConfiguration({
     ...values,
@@ -146,14 +140,14 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
       : { ...(await check()), changes: [] };
 
   const hasSettings = (values.settings ?? values.config) !== undefined;
-  const applied = applyBaseline(run, baseline, {
+  const applied = await applyBaseline(run, baseline, {
     recorded,
     prunes: values['prune-suppressions'],
     passesUnpruned: values['pass-on-unpruned-suppressions'],
     isESLint,
     folders: options.paths.map((path) => argumentPathOf(path, io.cwd)),
     severities: options.severitiesIn(),
-    commands: commandLinesOf(values, io, baseline),
+    commands: commandLinesOf(values, io),
     // A suppressions file at another location is taken not to be the one that ESLint reads.
     conflictOf: (changes) =>
       eslint && location === undefined

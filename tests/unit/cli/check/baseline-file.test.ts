@@ -1,5 +1,7 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { lock } from 'proper-lockfile';
 import { describe, expect, it } from 'vitest';
 import { checked, CORRECT, FLOATING, placesIn, read, RULE } from '../../../harness/checked.js';
 import { invoked } from '../../../harness/invoked.js';
@@ -79,6 +81,70 @@ describe('a baseline at the root of a workspace', () => {
     await checked(orders, ...location, '--suppress-all');
     expect(JSON.parse(read(orders, FILE))).toEqual({ 'a.js': ONE });
     expect(JSON.parse(read(root, FILE))).toEqual(ENTRIES);
+  });
+
+  it.each(['--suppress-all', '--prune-suppressions'])(
+    "keeps the other folders' entries if a package names it, with %s",
+    async (option) => {
+      const { root, orders } = workspace();
+      await checked(orders, '--suppressions-location', `../../${FILE}`, option);
+
+      expect(JSON.parse(read(root, FILE))).toMatchObject(ENTRIES);
+    },
+  );
+
+  it('keeps the entry of a file with the same name if a package names it, and records', async () => {
+    const { root, orders } = workspace({
+      [FILE]: JSON.stringify({ 'b.js': ONE }),
+      [`${ORDERS}/b.js`]: CORRECT,
+    });
+    await checked(orders, '--suppressions-location', `../../${FILE}`, '--suppress-all');
+
+    expect(JSON.parse(read(root, FILE))).toEqual({ 'a.js': ONE, 'b.js': ONE });
+  });
+
+  it('is not written by a prune that changes nothing', async () => {
+    const { root, orders } = workspace();
+
+    expect(await checked(orders, '--prune-suppressions')).toMatchObject({ code: 0 });
+    expect(read(root, FILE)).toBe(JSON.stringify(ENTRIES));
+  });
+
+  it('gets the changes of packages that record at once, and then prune at once', async () => {
+    const { root } = workspace({ [FILE]: '{}' });
+    const inEachPackage = (option: string) =>
+      Promise.all(PACKAGES.map(async (name) => (await checked(path.join(root, name), option)).code));
+
+    expect(await inEachPackage('--suppress-all')).toEqual([0, 0, 0]);
+    expect(JSON.parse(read(root, FILE))).toEqual(ENTRIES);
+
+    for (const name of PACKAGES) writeFileSync(path.join(root, name, 'a.js'), CORRECT);
+    expect(await inEachPackage('--prune-suppressions')).toEqual([0, 0, 0]);
+    expect(read(root, FILE)).toBe('{}');
+    expect(readdirSync(root).sort()).toEqual([FILE, 'package.json', 'packages']);
+  });
+
+  it('is written only once another run has released its lock', async () => {
+    const { root, orders } = workspace({ [FILE]: '{}' });
+    const release = await lock(path.join(root, FILE));
+    const recording = checked(orders, '--suppress-all');
+    await Promise.race([recording, sleep(1000)]);
+
+    expect(read(root, FILE)).toBe('{}');
+    writeFileSync(path.join(root, FILE), JSON.stringify({ 'z.js': ONE }));
+    await release();
+    expect(await recording).toMatchObject({ code: 0 });
+    expect(JSON.parse(read(root, FILE))).toEqual({ [`${ORDERS}/a.js`]: ONE, 'z.js': ONE });
+  });
+
+  it('is written although a killed run has left its lock', async () => {
+    const { root, orders } = workspace({ [FILE]: '{}' });
+    const leftover = path.join(root, `${FILE}.lock`);
+    mkdirSync(leftover);
+    utimesSync(leftover, 0, 0);
+
+    expect(await checked(orders, '--suppress-all')).toMatchObject({ code: 0, baselined: 1 });
+    expect(existsSync(leftover)).toBe(false);
   });
 
   it.each(['{', '[]', '{ "a.js": { "rule": 1 } }'])('is refused and kept if it is `%s`', async (text) => {

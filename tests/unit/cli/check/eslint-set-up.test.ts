@@ -174,11 +174,16 @@ describe("in a package below ESLint's baseline", () => {
     return path.join(folder, 'orders');
   };
 
-  it('says to run ESLint in the folder of the baseline', async () => {
-    expect(await checked(inPackage(CORRECT, STRICT_RULE), '--preset', 'eslint')).toMatchObject({
-      code: 1,
-      pruneCommands: ['cd .. && npx --no -- eslint . --prune-suppressions'],
-    });
+  it('uses the file of the package with --preset eslint, as ESLint does there', async () => {
+    const folder = inPackage(FLOATING, RULE);
+    const above = read(folder, `../${FILE}`);
+
+    expect(await checked(folder, '--preset', 'eslint')).toMatchObject({ code: 1, baselined: 0 });
+    await checked(folder, '--preset', 'eslint', '--suppress-all');
+    expect(JSON.parse(read(folder, FILE))).toEqual(JSON.parse(allowing(RULE)));
+    expect(read(folder, `../${FILE}`)).toBe(above);
+    const eslint = path.join(root, 'node_modules/eslint/bin/eslint.js');
+    expect(spawnSync(process.execPath, [eslint], { cwd: folder }).status).toBe(0);
   });
 
   it('records no rule that ESLint would fail on', async () => {
