@@ -15,6 +15,16 @@ export interface JavaOptions {
   readonly sendsWithoutWaiting?: boolean;
 }
 
+interface JavaProducer {
+  readonly initTransactions: () => Promise<void>;
+  readonly beginTransaction: () => Promise<void>;
+  readonly send: (record: { key?: string | null; value: string }) => Promise<void>;
+  readonly sendOffsetsToTransaction: (offsets: Position[], consumer: string) => Promise<void>;
+  readonly commitTransaction: () => Promise<void>;
+  readonly abortTransaction: () => Promise<void>;
+  readonly close: () => Promise<void>;
+}
+
 /** @param classes - The class of an exception, followed by those of its causes. */
 function errorOf([name, ...causes]: readonly string[]): Error | undefined {
   if (name === undefined) return undefined;
@@ -63,7 +73,7 @@ export class JavaBridge {
   async createProducer(
     { address, scenario }: Application,
     { settings = [], sendsWithoutWaiting = false }: JavaOptions,
-  ): Promise<object> {
+  ): Promise<JavaProducer> {
     const producer = String(this.clientCount++);
     const id = scenario.name('orders-0');
     scenario.transactionalIds.add(id);
@@ -87,9 +97,8 @@ export class JavaBridge {
     return {
       initTransactions: () => call('init'),
       beginTransaction: () => call('begin').then(() => scenario.reach('after begin')),
-      send: ({ key, value }: { key?: string | null; value: string }) =>
-        call('send', [sendMethod, scenario.outputTopic, value, key ?? '']),
-      sendOffsetsToTransaction: (offsets: Position[], consumer: string) =>
+      send: ({ key, value }) => call('send', [sendMethod, scenario.outputTopic, value, key ?? '']),
+      sendOffsetsToTransaction: (offsets, consumer) =>
         call('sendOffsets', ['sendOffsets', consumer, ...offsets.map(positionText)]),
       commitTransaction: () => scenario.reach('before commit').then(() => call('commit')),
       abortTransaction: () => call('abort'),

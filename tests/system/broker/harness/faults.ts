@@ -71,6 +71,23 @@ export function delayNextEnd(scenario: Scenario): () => Promise<void> {
   };
 }
 
+/** Holds back the next request of one kind, and loses its retries. The result delivers it. */
+export function holdRequests(scenario: Scenario, held: Api, onHold?: () => void): () => Promise<void> {
+  const [release, answer] = [signal(), signal()];
+  let isHolding = false;
+  scenario.intercept = (api) => {
+    if (api !== held) return undefined;
+    if (isHolding) return { kind: 'lose-request' };
+    isHolding = true;
+    onHold?.();
+    return { kind: 'delay-request', until: release.done, onAnswer: answer.fire };
+  };
+  return () => {
+    release.fire();
+    return answer.done;
+  };
+}
+
 function responseFault(api: Api, how: 'lost' | 'late' | 'lost once'): Fault {
   return {
     name: `${api} response ${how}`,
