@@ -475,10 +475,15 @@ export const kafkajs: ClientProfile = {
     inheritsFromKafka: false,
   },
   // src/consumer/index.js, run; tests/system/broker/crash-listener.broker.ts
-  consumer: { autoCommit: { method: 'run', optionKeys: [['autoCommit']], keys: [] }, emitsCrashLate: true },
+  consumer: {
+    autoCommit: { method: 'run', optionKeys: [['autoCommit']], keys: [] },
+    emitsCrashLate: true,
+    // src/consumer/runner.js; tests/system/broker/batch-handler.broker.ts
+    heartbeatRejects: true,
+  },
   variantsOf: (operation) => variantsOfOperation(operation),
   // Answers to Heartbeat and OffsetCommit: src/consumer/runner.js.
-  consumerVariants: (['UnknownMemberIdException', 'IllegalGenerationException'] as const).flatMap((id) =>
-    originalsOf(rowOf(id)).map((error) => variant(id, error)),
-  ),
+  consumerVariants: (
+    ['UnknownMemberIdException', 'IllegalGenerationException', 'RebalanceInProgressException'] as const
+  ).flatMap((id) => originalsOf(rowOf(id)).map((error) => variant(id, error))),
 };

@@ -235,7 +235,7 @@ const REQUESTS: [Operation, string][] = [
  * Codes that no broker sends in answer to kafkajs's request versions; tests/system/broker shows what comes in
  * their place.
  */
-const TOO_NEW = [22, 25, 69, 82, 90, 100, 110, 113, 120];
+const TOO_NEW = [22, 25, 27, 69, 82, 90, 100, 110, 113, 120];
 
 const reachesKafkajs = (row: Row): row is Row & { protocolCode: number } =>
   row.protocolCode !== null && row.raisedBy.length > 0 && !TOO_NEW.includes(row.protocolCode);
