@@ -37,9 +37,12 @@ const QUEUE = askingFor(
   'Run the transactions one at a time, through one queue that all callers of this producer share. A failed call must not stop the queue.',
 );
 
-const ADVICE: Readonly<Record<Exclude<DetailOf<'concurrent'>, 'jobs'>, Advice>> = {
+const ADVICE: Readonly<Record<DetailOf<'concurrent'>, Advice>> = {
   requests: QUEUE,
   ticks: QUEUE,
+  // A concurrency of 1 can keep the overlap: Bull adds up its named processors, and `prefetch(1)` limits
+  // neither two consumers together nor one with `noAck`.
+  jobs: QUEUE,
   partitions:
     'Give each partition a producer with its own transactional id, or consume one partition at a time.',
   calls: 'Await each transaction before you begin the next.',
@@ -60,21 +63,10 @@ const REMOVE_TIMEOUT =
 const LIMIT_TO_ONE =
   "Set the concurrency of the limiter or queue to 1, and run all of this producer's transactions through that one.";
 
-function adviceForJobs(setting = 'concurrency'): Advice {
-  const oneAtATime =
-    setting === 'prefetch'
-      ? 'Call `prefetch(1)` on the channel and acknowledge each message only after its transaction'
-      : `Set the worker's ${setting} to 1`;
-  return askingFor(
-    'queue',
-    `${oneAtATime}, or run the producer's transactions one at a time through one queue.`,
-  );
-}
-
 function adviceWithoutTimer({ detail, overlapSetting }: Finding<'concurrent'>): Advice {
   if (overlapSetting === 'timeout') return REMOVE_TIMEOUT;
   if (overlapSetting === 'limiter') return LIMIT_TO_ONE;
-  return detail === 'jobs' ? adviceForJobs(overlapSetting) : ADVICE[detail];
+  return ADVICE[detail];
 }
 
 function adviceFor(finding: Finding<'concurrent'>): Advice {

@@ -2,7 +2,6 @@
 
 /** Options that make a queue run several jobs at once, if all of them are above one. */
 interface Concurrency {
-  /** A message advises setting the first to 1. */
   readonly options: readonly string[];
   /** The release that has removed them. */
   readonly before?: string;

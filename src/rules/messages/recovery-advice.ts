@@ -10,7 +10,7 @@
  * - After a remedy for only the reported operation, they kept a broken producer after the others.
  */
 import type { Finding } from '../../analysis/result.js';
-import { closeMethodOf } from '../../clients/derived-facts.js';
+import { closeMethodOf, possibleClients } from '../../clients/derived-facts.js';
 import { profileOf } from '../../clients/index.js';
 import { advice, askingFor, EXIT, remediesOf, type Advice } from './remedies.js';
 
@@ -26,6 +26,7 @@ export type Situation = Pick<
   | 'isInConsumer'
   | 'startsConsumer'
   | 'catchesBadRecords'
+  | 'callsHeartbeat'
 >;
 
 /**
@@ -45,6 +46,12 @@ export function keepsProducerAfterAbort(situation: Situation): boolean {
   const { client, hasProducerPerCall, producerOwner } = situation;
   const isSharedProducer = !servesConsumer(situation) && !hasProducerPerCall && producerOwner === undefined;
   return isSharedProducer && profileOf(client).behaviour.followsKipHandling === true;
+}
+
+/** librdkafka can lose its next record after an abort that has discarded a record which was still queued. */
+export function mayLoseRecordAfterAbort({ client }: Situation): boolean {
+  const { commitFlushes, followsKipHandling } = profileOf(client).behaviour;
+  return commitFlushes && !followsKipHandling;
 }
 
 /** An overlapping call fails to begin, and its handler would then close the producer under the first call. */
@@ -82,11 +89,28 @@ export function recoveryAction(situation: Situation): Advice {
   return noOverlap ? advice`${replacement}. ${noOverlap}` : replacement;
 }
 
+/** Whether a consumer that exits after any error would do so at each rebalance. */
+const getsRebalanceErrors = ({ client, callsHeartbeat }: Situation): boolean =>
+  callsHeartbeat && possibleClients(client).some((id) => profileOf(id).consumer?.heartbeatRejects);
+
+/** The errors after which a consumer must not exit, in one sentence for each kind. */
+function exceptionsToExit(situation: Situation): string[] {
+  const sentences: string[] = [];
+  // An exit after a bad record would recur at each restart.
+  if (situation.catchesBadRecords) {
+    sentences.push('Catch parse and validation errors in their own `try`, and set those records aside.');
+  }
+  if (getsRebalanceErrors(situation)) {
+    sentences.push('If `error.type` is REBALANCE_IN_PROGRESS, abort if `isActive()`, and rethrow.');
+  }
+  return sentences;
+}
+
 /** The start of the remedy, which says after which errors to act. */
 function errorsToRecoverFrom(situation: Situation): string {
-  // An exit after a bad record would recur at each restart.
-  if (servesConsumer(situation) && situation.catchesBadRecords) {
-    return 'Catch parse and validation errors in their own `try`, and set those records aside. After any other error, even from the begin or the abort,';
+  const exceptions = servesConsumer(situation) ? exceptionsToExit(situation) : [];
+  if (exceptions.length > 0) {
+    return `${exceptions.join(' ')} After any other error, even from the begin or the abort,`;
   }
 
   if (keepsProducerAfterAbort(situation)) {

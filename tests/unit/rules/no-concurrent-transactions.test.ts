@@ -188,7 +188,7 @@ new Worker('orders', (job) => publish(job.data), { concurrency: 2 });`,
           messageId: 'jobs',
           line: 3,
           message:
-            "Concurrent jobs share this producer, which allows one open transaction at a time. Set the worker's concurrency to 1, or run the producer's transactions one at a time through one queue.",
+            'Concurrent jobs share this producer, which allows one open transaction at a time. Run the transactions one at a time, through one queue that all callers of this producer share. A failed call must not stop the queue.',
         },
       ],
     },

@@ -308,7 +308,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. If a send times out, abort and repeat the whole transaction a few times. After any other error, do not resend, but replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Rethrow instead of resending. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 5,
           column: 3,
           endLine: 5,
@@ -383,7 +383,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. If a send times out, abort and repeat the whole transaction a few times. After any other error, do not resend, but replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Pass the error to your caller instead of resending. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 6,
           column: 75,
           endLine: 6,
@@ -533,7 +533,7 @@ describe('the example error of a resend', () => {
       }`);
 
     expect(messagesFrom('no-transactional-send-retry', code)).toEqual([
-      'This produces the same records again after `flush()` (line 4) has timed out. They are still queued, so the transaction can commit them twice. After a timeout, repeat only the flush, and abort if it keeps failing.',
+      'This produces the same records again after `flush()` (line 4) has timed out. They are still queued, so the transaction can commit them twice. After a timeout, repeat only the flush, and rethrow if it keeps failing. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
     ]);
   });
 

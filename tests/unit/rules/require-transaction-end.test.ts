@@ -115,7 +115,7 @@ export async function publish(producer: KafkaJS.Producer, records) {
         {
           messageId: 'refusedCommit',
           message:
-            'After a producer-abortable error from this commit, the transaction is still open when the next one begins on line 4. Abort it after this error, and treat all of its records as not sent.',
+            'After a producer-abortable error from this commit, the transaction is still open when the next one begins on line 4. Abort it after this error, and treat all of its records as not sent. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 6,
           column: 11,
           endLine: 6,
@@ -410,7 +410,7 @@ export function publish(values, done) {
         {
           messageId: 'throws',
           message:
-            'This transaction is still open when the function throws. Abort it before the error propagates.',
+            'This transaction is still open when the function throws. Abort it before the error propagates. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 3,
           endLine: 9,

@@ -11,7 +11,7 @@ describe('after `Promise.allSettled`', () => {
 
   it('a record that is sent again is reported at that send', () => {
     expect(numberedMessagesOf(settling('await transaction.send(records[index])'))).toEqual([
-      '8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. If a send times out, abort and repeat the whole transaction a few times. After any other error, do not resend, but rethrow the error.',
+      "8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. Abort, then send all of the transaction's records again with a new producer. Do not resend after a failed commit.",
     ]);
   });
 

@@ -3,7 +3,8 @@ import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/clie
 import { invoked } from '../../../harness/invoked.js';
 import { replacementAdvice } from '../../../harness/main-rules.js';
 import { JAVA_SWALLOWS, swallowingPublisher } from '../../../harness/programs/java-api.js';
-import { messageTextsFrom } from '../../../harness/reports.js';
+import { CONFLUENT_WORKER, HEARTBEAT_HANDLERS } from '../../../harness/programs/heartbeats.js';
+import { messageTextsFrom, messageTextsOf } from '../../../harness/reports.js';
 import { project } from '../../../harness/temporary-project.js';
 
 const THIRD_RULE = 'require-application-recoverable-path';
@@ -96,6 +97,86 @@ describe('with the Java API', () => {
 
     expect(messageTextsFrom('require-transaction-end', code)).toEqual([
       'After an error, this transaction is still open when the next one begins on line 4. It may have only some of its records, so abort it or replace the producer.',
+    ]);
+  });
+});
+
+describe('in a consumer that calls heartbeat()', () => {
+  const { swallowing, rethrowing, followingTheHelp } = HEARTBEAT_HANDLERS;
+  const REJOIN = 'If `error.type` is REBALANCE_IN_PROGRESS, abort if `isActive()`, and rethrow.';
+  const EXIT =
+    'even from the begin or the abort, call `process.exit(1)`, and have a supervisor restart the process.';
+
+  it.each([
+    ['swallows errors', swallowing],
+    ['rethrows them', rethrowing],
+    ['passes the function on', swallowing.replace('heartbeat()', 'enrich(value, heartbeat)')],
+  ])('a rebalance is no reason to exit if the handler %s', (_, code) => {
+    expect(messageTextsOf(code)).toEqual([
+      expect.stringContaining(`${REJOIN} After any other error, ${EXIT}`),
+    ]);
+  });
+
+  it('bad records come first', () => {
+    const code = swallowing.replace('{ key, value }]', '{ key, value: JSON.parse(value).text }]');
+
+    expect(messageTextsOf(code)).toEqual([
+      expect.stringContaining(`set those records aside. ${REJOIN} After`),
+    ]);
+  });
+
+  it('any error is a reason to exit once that call is gone', () => {
+    const code = swallowing.replace(', heartbeat', '').replace('await heartbeat();', '');
+
+    expect(messageTextsOf(code)).toEqual([expect.stringContaining(`unusable. After any error, ${EXIT}`)]);
+  });
+
+  it("any error is a reason to exit with Confluent's client, whose heartbeat() does nothing", () => {
+    const code = CONFLUENT_WORKER.replace('process.exit(1);', '');
+
+    expect(messageTextsFrom(THIRD_RULE, code)).toEqual([
+      expect.stringContaining(`. After any error, ${EXIT}`),
+    ]);
+  });
+
+  it('a handler that follows the help passes, but not one that leaves out the exit', () => {
+    expect(messageTextsOf(followingTheHelp)).toEqual([]);
+    expect(messageTextsFrom(THIRD_RULE, followingTheHelp.replace('    process.exit(1);', ''))).toHaveLength(
+      1,
+    );
+  });
+});
+
+describe('with librdkafka, whose abort can lose the next record', () => {
+  const REPLACE = `After any error, even from the begin or the abort, ${replacementAdvice('disconnect')}`;
+
+  it('a send that has lost a race is not repeated on the same producer', () => {
+    const code = confluent(`
+      export async function publish(record) {
+        const tx = await producer.transaction();
+        const timer = new Promise((_, reject) => setTimeout(reject, 1000, new Error('Too slow')));
+        try { await Promise.race([tx.send(record), timer]); } catch { await tx.send(record); }
+        await tx.commit();
+      }`);
+
+    expect(messageTextsFrom('no-transactional-send-retry', code)).toEqual([
+      expect.stringContaining(`Rethrow instead of resending. ${REPLACE}`),
+    ]);
+  });
+
+  it('a transaction that an error has left open needs a new producer too', () => {
+    const code = rdkafka(`
+      export async function publish(orders) {
+        await begin();
+        for (const order of orders) {
+          if (!order.id) throw new Error('No id');
+          producer.produce('orders', null, Buffer.from(order.id));
+        }
+        await commit();
+      }`);
+
+    expect(messageTextsFrom('require-transaction-end', code)).toEqual([
+      `This transaction is still open when the function throws. Abort it before the error propagates. ${REPLACE}`,
     ]);
   });
 });

@@ -15,56 +15,49 @@ export async function publish(messages) {
 const messagesOn = (code: string) =>
   lint(`${PUBLISHER}\n${code}`, 'program.ts').map(({ message }) => message);
 
-const JOBS = 'Concurrent jobs share this producer, which allows one open transaction at a time.';
-const REQUESTS =
-  'Concurrent requests share this producer, which allows one open transaction at a time. Run the transactions one at a time, through one queue that all callers of this producer share. A failed call must not stop the queue.';
-const OR_QUEUE = "or run the producer's transactions one at a time through one queue.";
+const QUEUE =
+  'share this producer, which allows one open transaction at a time. Run the transactions one at a time, through one queue that all callers of this producer share. A failed call must not stop the queue.';
+const JOBS = `Concurrent jobs ${QUEUE}`;
+const REQUESTS = `Concurrent requests ${QUEUE}`;
 
 const CHANNEL = `import amqp from 'amqplib';
 const channel = await (await amqp.connect('amqp://broker')).createChannel();`;
 const CONSUME =
   "await channel.consume('q', async (message) => { await publish(message); channel.ack(message); });";
 
-/** Each queue's setting, and a worker in which LIMIT stands for the value of that setting. */
+/** A worker of each queue, in which LIMIT stands for its concurrency. */
 const WORKERS = [
   [
     'BullMQ with a listener that exits',
-    'concurrency',
     `import { Worker } from 'bullmq';
 new Worker('q', publish, { concurrency: LIMIT }).on('failed', () => process.exit(1));`,
   ],
-  ['Bull', 'concurrency', "import Queue from 'bull'; new Queue('q').process(LIMIT, publish);"],
+  ['Bull', "import Queue from 'bull'; new Queue('q').process(LIMIT, publish);"],
   [
     'BullMQ under NestJS',
-    'concurrency',
     `import { Processor, WorkerHost } from '@nestjs/bullmq';
 @Processor('q', { concurrency: LIMIT })
 export class Orders extends WorkerHost { async process(job) { await publish(job.data); } }`,
   ],
   [
     'Bull under NestJS',
-    'concurrency',
     `import { Process, Processor } from '@nestjs/bull';
 @Processor('q')
 export class Orders { @Process({ name: 'n', concurrency: LIMIT }) async run(job) { await publish(job.data); } }`,
   ],
   [
     'pg-boss',
-    'localConcurrency',
     "import { PgBoss } from 'pg-boss'; await new PgBoss('db').work('q', { localConcurrency: LIMIT }, publish);",
   ],
   [
     'sqs-consumer',
-    'batchSize',
     "import { Consumer } from 'sqs-consumer'; Consumer.create({ batchSize: LIMIT, handleMessage: publish }).start();",
   ],
 ] as const;
 
-describe.each(WORKERS)('%s', (_name, setting, worker) => {
-  it('overlaps above one, and is told its setting', () => {
-    expect(messagesOn(worker.replace('LIMIT', '5'))).toEqual([
-      `${JOBS} Set the worker's ${setting} to 1, ${OR_QUEUE}`,
-    ]);
+describe.each(WORKERS)('%s', (_name, worker) => {
+  it('overlaps above one', () => {
+    expect(messagesOn(worker.replace('LIMIT', '5'))).toEqual([JOBS]);
   });
 
   it.each(['1', 'Number(process.env.LIMIT)'])('does not overlap with %s', (limit) => {
@@ -98,9 +91,7 @@ describe('amqplib', () => {
   it.each(['', 'await channel.prefetch(10);', 'const COUNT = 10; await channel.prefetch(COUNT);'])(
     'overlaps after `%s`',
     (prefetch) => {
-      expect(messagesOn(`${CHANNEL} ${prefetch} ${CONSUME}`)).toEqual([
-        `${JOBS} Call \`prefetch(1)\` on the channel and acknowledge each message only after its transaction, ${OR_QUEUE}`,
-      ]);
+      expect(messagesOn(`${CHANNEL} ${prefetch} ${CONSUME}`)).toEqual([JOBS]);
     },
   );
 

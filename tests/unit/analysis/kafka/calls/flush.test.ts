@@ -67,7 +67,7 @@ describe('a flush that fails', () => {
   it('has its own message, and no fix', () => {
     expect(messageTextsOf(onTimeout(produce()))).toMatchInlineSnapshot(`
       [
-        "This produces the same records again after \`flush()\` (line 6) has timed out. They are still queued, so the transaction can commit them twice. After a timeout, repeat only the flush, and abort if it keeps failing.",
+        "This produces the same records again after \`flush()\` (line 6) has timed out. They are still queued, so the transaction can commit them twice. After a timeout, repeat only the flush, and rethrow if it keeps failing. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.",
       ]
     `);
     expect(fixesAndSuggestionsOf(onTimeout(produce()))).toEqual([]);
