@@ -99,16 +99,6 @@ function stateLines(failed: Operation): string[][] {
 const formatted = (text: string): Promise<string> =>
   format(text, { parser: 'markdown', singleQuote: true, printWidth: 110 });
 
-/** A page, with a current table of the categories between its markers. */
-export async function withCategories(page: string): Promise<string> {
-  const body = CATEGORIES.map((category) => [category, categoryDoc(category).duty]);
-  const text = await formatted(table(['Category', 'What your code does'], body));
-  return page.replace(
-    /(?<=<!-- begin generated categories -->\n).*(?=<!-- end generated categories)/s,
-    `\n${text}\n`,
-  );
-}
-
 /** The text of docs/reference/taxonomy.md: the taxonomy and how its rows show up, as Markdown, formatted. */
 export function taxonomyDocument(): Promise<string> {
   const text = `# The error taxonomy
@@ -131,7 +121,7 @@ ${table(
 
 An error that is not listed is application-recoverable.
 
-[Recovering after an error](../recovery.md#keeping-the-producer-after-some-errors) says what to do for each category. The last column is what KIP-1050 specifies; [kafkajs and Platformatic differ](clients.md#after-a-failed-send).
+[Recovering after an error](../recovery.md) says what to do. The last column is what KIP-1050 specifies; [the Node.js clients differ](../recovery.md#keeping-the-producer-after-some-errors).
 
 ## Transaction states
 

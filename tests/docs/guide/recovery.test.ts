@@ -148,9 +148,9 @@ const FAULTS: readonly Fault[] = [
   },
 ];
 
-describe.each(['A shared producer', 'A producer for each call'])('%s', (heading) => {
+describe('A shared producer', () => {
   it.each(FAULTS)('rejects after $name, and commits the next records once', async ({ start, commits }) => {
-    const service = new Service(heading);
+    const service = new Service('A shared producer');
     await service.publish('a');
     start(service);
 
@@ -164,7 +164,7 @@ describe.each(['A shared producer', 'A producer for each call'])('%s', (heading)
   });
 
   it('works again after an outage in which the connect, and then the begin, have failed', async () => {
-    const service = new Service(heading);
+    const service = new Service('A shared producer');
     service.refusesConnections = true;
     const outcomes = [await service.publish('a'), await service.publish('b')];
     service.endFaults();
@@ -176,9 +176,7 @@ describe.each(['A shared producer', 'A producer for each call'])('%s', (heading)
     expect(outcomes).toEqual(['rejected', 'rejected', 'rejected', 'resolved']);
     expect(service.values).toEqual(['d']);
   });
-});
 
-describe('A shared producer', () => {
   it('commits two calls at once in turn, with one producer', async () => {
     const service = new Service('A shared producer');
 

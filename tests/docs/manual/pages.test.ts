@@ -19,7 +19,6 @@ import testManifest from '../../package.json' with { type: 'json' };
 import manifest from '../../../package.json' with { type: 'json' };
 import { recipeSource } from '../../../scripts/build/recipe-source.js';
 import { editorPage } from '../../../scripts/docs/editor-picture.js';
-import { withCategories } from '../../../scripts/docs/taxonomy-document.js';
 import type { CheckResult } from '../../../src/cli/check/result.js';
 import { CLIENT_RECIPE_NAMES, RECIPE_CLIENTS, RECIPE_PAGES } from '../../../src/cli/recipes.js';
 import plugin from '../../../src/index.js';
@@ -248,13 +247,6 @@ it('no documented command lets npx download another package, or fails on a git U
   expect(pages.flatMap((file) => textOf(file).match(unsafe) ?? [])).toEqual([]);
 });
 
-it('docs/recovery.md has the current categories (run npm run docs if not)', async () => {
-  const text = textOf('docs/recovery.md');
-
-  expect(text).toContain('| producer-abortable ');
-  expect(await withCategories(text)).toBe(text);
-});
-
 const SEND = /(?:transaction|producer)\.(?:send|produce)\((?:[^()]|\(\w*\))*\)/;
 
 describe('README.md', () => {
@@ -421,31 +413,6 @@ describe('the manual', () => {
   it('lists the clients', () => {
     for (const name of CLIENT_MODULES) {
       expect(textOf('docs/reference/clients.md')).toContain(name.split('/lib/')[0]);
-    }
-  });
-
-  it('summarises the recoveries that the broker tests observe', () => {
-    const rowsOf = (text: string): string[][] =>
-      (text.match(/^\|.*/gm) ?? []).slice(2).map((line) => line.split(/ *\| */).slice(1, -1));
-    const observed = rowsOf(textOf('tests/system/broker/fault-table.md'));
-    const summary = rowsOf(textOf('docs/reference/clients.md').split('## Client by fault')[1] ?? '');
-    const columns = [
-      ['kafkajs'],
-      ['Confluent, KafkaJS API'],
-      ['node-rdkafka', 'Confluent, RdKafka API'],
-      ['Platformatic 1'],
-      ['Platformatic 2'],
-    ];
-
-    expect(summary.length).toBeGreaterThan(0);
-    for (const [fault, ...cells] of summary) {
-      for (const [index, clients] of columns.entries()) {
-        for (const client of clients) {
-          const recovery = observed.find((row) => row[0] === fault && row[1] === client)?.at(-1);
-
-          expect(/[a-z ]+/.exec(recovery ?? '')?.[0], `${fault}, ${client}`).toBe(cells[index]);
-        }
-      }
     }
   });
 

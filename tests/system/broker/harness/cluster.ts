@@ -172,6 +172,12 @@ export class Cluster {
     return (await this.administer((admin) => admin.describeGroups([groupId]))).groups[0]?.state;
   }
 
+  /** The number of a consumer group's members; 0 while it rebalances. */
+  async stableMembers(groupId: string): Promise<number> {
+    const [group] = (await this.administer((admin) => admin.describeGroups([groupId]))).groups;
+    return group?.state === 'Stable' ? group.members.length : 0;
+  }
+
   /** The values of `committedRecords`, without padding. */
   async readCommitted(topic: string): Promise<string[]> {
     return (await this.committedRecords(topic)).map(({ value }) => String(value).trim());
