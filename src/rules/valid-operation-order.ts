@@ -11,7 +11,7 @@ import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/derived-facts.js';
 import { isRefusal } from '../clients/refusal.js';
 import { createRule } from './create-rule.js';
-import { recoveryAdvice, withRecovery } from './messages/recovery-advice.js';
+import { mayLoseRecordAfterAbort, recoveryAdvice, withRecovery } from './messages/recovery-advice.js';
 import { wordsOf } from './messages/wording.js';
 import { askingFor, type Advice } from './messages/remedies.js';
 
@@ -35,7 +35,9 @@ function adviceAfterAbort(finding: Finding): Advice {
   if (finding.failure === 'commit' && !isRefused) {
     return `Rethrow the error after the abort. The commit may have succeeded, so ${wordsOf(finding).leaveRecords}.`;
   }
-  if (breaksOnFailedSend(finding.client)) return withRecovery(finding, 'Rethrow after the abort');
+  if (breaksOnFailedSend(finding.client) || mayLoseRecordAfterAbort(finding)) {
+    return withRecovery(finding, 'Rethrow after the abort');
+  }
   return askingFor(
     'resend',
     'Rethrow the error after the abort, or begin a new transaction and send all of the aborted records again.',

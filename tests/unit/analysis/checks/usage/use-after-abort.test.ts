@@ -184,7 +184,7 @@ describe('a send after an abort', () => {
   it('says that the aborted records are gone', () => {
     expect(messageTextsOf(ticking(''))).toMatchInlineSnapshot(`
       [
-        "\`send()\` can run after the abort on line 8, when no transaction is open. Rethrow the error after the abort, or begin a new transaction and send all of the aborted records again.",
+        "\`send()\` can run after the abort on line 8, when no transaction is open. Rethrow after the abort. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
       ]
     `);
   });
