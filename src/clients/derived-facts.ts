@@ -47,7 +47,3 @@ export const canCancel = (client: ClientId): boolean => hasMethod(client, ({ rol
 /** Whether a send can be refused because a local queue is full. */
 export const hasSendQueue = (client: ClientId): boolean =>
   variantsInAnyStyle(client, 'send').some(({ beforeSend }) => beforeSend);
-
-/** Whether the error of a commit has the flag `isTxnRequiresAbort`. */
-export const hasAbortFlag = (client: ClientId): boolean =>
-  variantsInAnyStyle(client, 'commit').some(({ layers }) => layers[0].fields['isTxnRequiresAbort'] === true);

@@ -1,7 +1,7 @@
 /* The setting `unsafeFixes`, with which `eslint --fix` applies unsafe fixes too. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { inserted, spanOf, type Change } from './editing/change.js';
-import type { Option } from './candidate-tier.js';
+import type { Option } from './option.js';
 import { entryPointsConcernedBy } from './verification/scope.js';
 
 /**
@@ -11,7 +11,7 @@ import { entryPointsConcernedBy } from './verification/scope.js';
  *
  * @param unit - The function around the change, or the program.
  */
-export function widenedUnsafeFix(option: Option<string>, unit: TSESTree.Node): Change {
+export function widenedUnsafeFix(option: Option, unit: TSESTree.Node): Change {
   const { analysis, sourceCode } = option.fixContext;
   const entryPoints = entryPointsConcernedBy(option, analysis, sourceCode) ?? analysis.entryPoints;
   const [start, end] = spanOf([unit, ...[...entryPoints].flatMap(({ node }) => node ?? [])]);

@@ -4,7 +4,8 @@ import type { Finding, NamedError } from '../analysis/result.js';
 import type { FindingKind } from '../analysis/checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
-import { offersFor, type Description, type Offer } from '../fixes/offers.js';
+import { titleOf, type FixKind } from '../fixes/fix-kinds.js';
+import { offersFor, type Offer } from '../fixes/offers.js';
 import {
   joined,
   placeholdersIn,
@@ -12,7 +13,7 @@ import {
   templatesOf,
   type Wording,
 } from './messages/diagnostics.js';
-import { descriptionText, titleData } from './messages/fix-descriptions.js';
+import { titleData } from './messages/fix-descriptions.js';
 import { fullMessageOf, REMOTE, type FullMessage, type Message } from './messages/full-message.js';
 import { findingRelativeTo } from './messages/relative-places.js';
 import { exampleOf } from './messages/wording.js';
@@ -51,15 +52,15 @@ export const PRECEDENCE_OPTION: Pick<Rule['meta'], 'schema' | 'defaultOptions'> 
 export interface RuleParts<
   MessageIds extends string,
   Kind extends FindingKind,
-  FixIds extends string = never,
+  FixIds extends FixKind = never,
 > {
   readonly name: string;
   readonly meta: Partial<Pick<Rule['meta'], 'fixable' | 'schema' | 'defaultOptions'>> & {
     readonly docs: RuleDocs;
   };
   readonly messages: Readonly<Record<MessageIds, Wording>>;
-  /** The descriptions of the rule's fixes. */
-  readonly fixes?: Readonly<Record<FixIds, string>>;
+  /** The kinds of fix that the rule offers. */
+  readonly fixes?: readonly FixIds[];
   readonly kinds: readonly Kind[];
   readonly message: (finding: Finding<NoInfer<Kind>>) => Message<NoInfer<MessageIds>>;
   /** The changes that may resolve a finding, best first. The first that passes verification is offered. */
@@ -77,9 +78,7 @@ export type Rule = TSESLint.RuleModule<string, Options, RuleDocs> & {
   /** The error that this message names, if it names one. */
   readonly namedError?: (finding: Finding) => NamedError | undefined;
   /** What the report of a finding has offered. ESLint's messages do not carry the tiers. */
-  readonly offerFor?: (finding: Finding) => Offer<string> | undefined;
-  /** The whole description of an offered fix. ESLint gets only a title. */
-  readonly fixText?: (description: Description<string>) => string;
+  readonly offerFor?: (finding: Finding) => Offer | undefined;
 };
 
 /**
@@ -89,13 +88,22 @@ export type Rule = TSESLint.RuleModule<string, Options, RuleDocs> & {
 export function createRule<
   MessageIds extends string,
   Kind extends FindingKind,
-  FixIds extends string = never,
->({ name, meta, messages, fixes, kinds, message, candidates }: RuleParts<MessageIds, Kind, FixIds>): Rule {
-  const templates: Record<string, string> = { ...templatesOf(messages), ...fixes, remote: REMOTE };
+  FixIds extends FixKind = never,
+>({
+  name,
+  meta,
+  messages,
+  fixes = [],
+  kinds,
+  message,
+  candidates,
+}: RuleParts<MessageIds, Kind, FixIds>): Rule {
+  const titles = Object.fromEntries(fixes.map((kind) => [kind, titleOf(kind)]));
+  const templates: Record<string, string> = { ...templatesOf(messages), ...titles, remote: REMOTE };
   const ruleMessageOf = (finding: Finding): Message<MessageIds> => message(finding as Finding<Kind>);
   const messageOf = (finding: Finding): FullMessage =>
     fullMessageOf({ messages, choose: ruleMessageOf }, finding);
-  const offered = new WeakMap<Finding, Offer<FixIds>>();
+  const offered = new WeakMap<Finding, Offer>();
   // ESLintUtils.RuleCreator is not used, because it clones a rule's options for every file.
   return {
     name,
@@ -146,7 +154,7 @@ export function createRule<
               fix,
               suggest: suggest.map(({ fix, description }) => ({
                 messageId: description.messageId,
-                data: titleData(templates[description.messageId] ?? '', description),
+                data: titleData(description),
                 fix,
               })),
             });
@@ -162,7 +170,6 @@ export function createRule<
         : undefined;
     },
     offerFor: (finding) => offered.get(finding),
-    fixText: (description) => descriptionText(templates[description.messageId] ?? '', description),
     text: (finding) => messageOf(finding.describedAs ?? finding).message,
     remedies: (finding) => remediesOf(messageOf(finding).help),
   };

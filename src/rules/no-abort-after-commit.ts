@@ -6,9 +6,8 @@
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
 import { breaksOnFailedEnd } from '../clients/derived-facts.js';
-import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
+import { conditionalAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
-import { WHOLE_HANDLER_MESSAGES } from './messages/whole-handler-messages.js';
 import { keepsProducerAfterAbort, recoveryAdvice, servesConsumer } from './messages/recovery-advice.js';
 import { isInErrorCallback, passFailureOn, wordsOf } from './messages/wording.js';
 import { advice, capitalised, type Advice } from './messages/remedies.js';
@@ -93,17 +92,11 @@ export const noAbortAfterCommit = createRule({
       help: 'Move the code after the commit into its own `try`, and do not rethrow its errors: the consumer would process the record again.{{guard}}',
     },
   },
-  fixes: {
-    moveCommit: 'Move the commit after the `try`.{{remaining}}',
-    ...WHOLE_HANDLER_MESSAGES,
-    rethrowEnded: 'Rethrow `{{name}}` instead of aborting once the commit has started.{{remaining}}',
-    resumeCommit: 'Commit again after a timeout, and do not abort a commit that has timed out.{{remaining}}',
-    checkActive: 'Abort only if `{{test}}`.{{remaining}}',
-  },
+  fixes: ['checkActive'],
   kinds: ['abort-after-commit'],
   message: (finding) => ({
     messageId: messageIdOf(finding),
     data: { advice: adviceFor(finding), andGuard: andGuard(finding), guard: guardSentence(finding) },
   }),
-  candidates: withoutLateAbort,
+  candidates: conditionalAbort,
 });

@@ -112,11 +112,7 @@ export const noAbortableHandlingAroundAbort = createRule({
       help: 'Abort once.{{thenRecover}}',
     },
   },
-  fixes: {
-    removeBranch: 'Remove the check and its branch.{{remaining}}',
-    removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
-    abortOnce: 'Remove the retry, and abort once.{{remaining}}',
-  },
+  fixes: ['removeBranch', 'removeCatch', 'abortOnce'],
   kinds: ['abortable-test', 'abort-loop'],
   message(finding) {
     const messageId = messageIdOf(finding);

@@ -55,10 +55,7 @@ export const noCommitAfterFailedSend = createRule({
       help: '{{advice}}',
     },
   },
-  fixes: {
-    rethrow: 'Rethrow `{{name}}`.{{remaining}}',
-    removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
-  },
+  fixes: ['rethrow', 'removeCatch'],
   kinds: ['commit-after-failed-send'],
   message: (finding) => ({
     messageId: finding.detail === 'full' ? 'fullQueue' : MESSAGE_IDS[finding.detail],

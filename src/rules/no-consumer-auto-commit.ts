@@ -21,9 +21,7 @@ export const noConsumerAutoCommit = createRule({
       help: 'Set `{{setting}}` in {{place}}.',
     },
   },
-  fixes: {
-    switchOff: 'Set `{{setting}}`.{{remaining}}',
-  },
+  fixes: ['switchOff'],
   kinds: ['auto-commit'],
   message: (finding) => ({ messageId: 'enabled', data: autoCommitSettingOf(finding) }),
   candidates: autoCommitOff,

@@ -4,12 +4,11 @@
  * - checks/error-tests/dead-tests.ts
  */
 import type { Finding } from '../analysis/result.js';
-import { liveTest, type Advised } from '../fixes/rules/no-dead-error-check.js';
+import { liveTest } from '../fixes/rules/no-dead-error-check.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { createRule } from './create-rule.js';
 import type { Message } from './messages/full-message.js';
 import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './messages/dead-check-advice.js';
-import { adviceText } from './messages/remedies.js';
 
 function comparisonMessageId(
   property: string,
@@ -65,15 +64,6 @@ function blocksBranch(test: TSESTree.Node): boolean {
 const consequenceOf = ({ detail, node }: Finding): string =>
   detail === 'recovers' && blocksBranch(node) ? ', so this branch never runs' : '';
 
-/** What the help asks for, read from its text, so that the fix does the same. */
-function advisedFor(finding: Finding): Advised {
-  // The help asks to remove the check, but to keep the recovery that it guards.
-  if (finding.detail === 'recovers') return 'correction';
-  const help = adviceText(messageOf(finding).data?.['advice'] ?? '');
-  if (help.startsWith('Remove')) return 'removal';
-  return help.includes('or remove') ? 'either' : 'correction';
-}
-
 export const noDeadErrorCheck = createRule({
   name: 'no-dead-error-check',
   meta: {
@@ -113,18 +103,11 @@ export const noDeadErrorCheck = createRule({
       help: "Check its `outcome` or `category`, or the client's error in its `cause`.",
     },
   },
-  fixes: {
-    spell: 'Replace with {{spelling}}.{{remaining}}',
-    askCause: 'Check `cause.{{property}}` instead.{{remaining}}',
-    find: 'Search the nested errors with `findBy()`.{{remaining}}',
-    table: 'Use `{{name}}`, then review the branch that becomes reachable.{{remaining}}',
-    removeTest: 'Remove the check and the code that only it guards.{{remaining}}',
-  },
+  fixes: ['spell', 'askCause', 'find', 'table', 'removeTest'],
   kinds: ['dead-test'],
   message(finding) {
     const { messageId, data } = messageOf(finding);
     return { messageId, data: { ...data, consequence: consequenceOf(finding) } };
   },
-  candidates: (context) =>
-    context.finding.detail === 'runner' ? [] : liveTest(context, advisedFor(context.finding)),
+  candidates: (context) => (context.finding.detail === 'runner' ? [] : liveTest(context)),
 });

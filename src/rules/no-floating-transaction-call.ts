@@ -78,12 +78,7 @@ export const noFloatingTransactionCall = createRule({
       help: '{{advice}}',
     },
   },
-  fixes: {
-    await: 'Add `await`.{{remaining}}',
-    loop: 'Replace `{{name}}` with a `for...of` loop.{{remaining}}',
-    makeAsync: 'Make the function async and add `await`.{{remaining}}',
-    waitThenAbort: 'Await the result; you still need to abort the transaction if it fails.{{remaining}}',
-  },
+  fixes: ['await', 'loop', 'makeAsync'],
   kinds: ['floating'],
   message(finding) {
     const { client, operation, hasRunner, detail } = finding;

@@ -30,9 +30,7 @@ export const noOperationOutsideTransaction = createRule({
       help: 'Send the offsets through the transaction.',
     },
   },
-  fixes: {
-    sendInside: 'Send through `{{name}}`.{{remaining}}',
-  },
+  fixes: ['sendInside'],
   kinds: ['outside'],
   message: ({ detail }) => ({ messageId: detail }),
   candidates: insideTransaction,

@@ -25,9 +25,7 @@ export const noParallelSends = createRule({
       help: 'Await each {{method}} before you start the next, or upgrade.',
     },
   },
-  fixes: {
-    inTurn: 'Await each send before the next.{{remaining}}',
-  },
+  fixes: ['inTurn'],
   kinds: ['parallel-sends'],
   message(finding) {
     const { parallelSends } = profileOf(finding.client).behaviour;

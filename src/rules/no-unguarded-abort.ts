@@ -26,10 +26,7 @@ export const noUnguardedAbort = createRule({
       help: "Catch the abort's error and throw both in an AggregateError, so that the caller learns that the abort has failed.",
     },
   },
-  fixes: {
-    guard: "Log the abort's error, and go on with the original one.{{remaining}}",
-    throwBoth: 'If the abort fails, throw both errors in an AggregateError.{{remaining}}',
-  },
+  fixes: ['guard', 'throwBoth'],
   kinds: ['unguarded-abort'],
   message: ({ client }) => ({
     messageId: profileOf(client).behaviour.followsKipHandling ? 'unguardedJava' : 'unguarded',

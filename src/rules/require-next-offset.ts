@@ -32,9 +32,7 @@ export const requireNextOffset = createRule({
       help: 'Write `String(BigInt(offset) + 1n)`.',
     },
   },
-  fixes: {
-    addOne: 'Add one to the offset.{{remaining}}',
-  },
+  fixes: ['addOne'],
   kinds: ['raw-offset'],
   message: ({ detail, client }) => ({
     messageId: MESSAGE_IDS[detail],

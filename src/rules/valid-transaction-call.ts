@@ -59,7 +59,7 @@ export const validTransactionCall = createRule({
       help: 'Pass the `groupId` that the consumer was created with.',
     },
   },
-  fixes: { rename: 'Call `{{name}}()` instead.{{remaining}}' },
+  fixes: ['rename'],
   kinds: ['invalid-call'],
   message(finding) {
     const { method, absent, advice } = finding.quoted ?? {};

@@ -21,6 +21,7 @@ const GIVE_ID = 'Give each instance its own id, which stays the same across rest
 export const validTransactionalProducer = createRule({
   name: 'valid-transactional-producer',
   meta: {
+    fixable: 'code', // with the setting `unsafeFixes`
     docs: {
       description: 'require a stable transactional id and the settings that transactions need',
       preset: 'strict',
@@ -60,10 +61,7 @@ export const validTransactionalProducer = createRule({
       help: 'Remove the setting, or raise `transaction.timeout.ms`.',
     },
   },
-  fixes: {
-    setAll: 'Set `{{settings}}`.{{remaining}}',
-    setRequired: 'Set `{{setting}}: {{value}}`.{{remaining}}',
-  },
+  fixes: ['setAll', 'setRequired'],
   kinds: ['invalid-producer'],
   message: ({ detail, quoted }) => ({
     messageId: MESSAGE_IDS[detail],

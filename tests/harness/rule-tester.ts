@@ -13,7 +13,6 @@ import {
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Rule } from '../../src/rules/create-rule.js';
 import { rules } from '../../src/rules/index.js';
-import { withWholeDescriptions } from './whole-descriptions.js';
 
 BaseRuleTester.afterAll = afterAll;
 BaseRuleTester.describe = describe;
@@ -24,7 +23,6 @@ BaseRuleTester.itSkip = it.skip;
 
 type Suggestion = Omit<SuggestionOutput<string>, 'output'> & {
   readonly output?: string;
-  /** The whole description, as `check` prints it. */
   readonly desc?: string;
 };
 type Report = Omit<TestCaseError<string>, 'suggestions'> & {
@@ -108,7 +106,7 @@ export class RuleTester {
     // The other rules are created too, as under `strict`, so that the more specific one speaks.
     const create: Rule['create'] = (context) => {
       for (const other of Object.values(rules)) other.create(context);
-      return withWholeDescriptions(rule).create(context);
+      return rule.create(context);
     };
     const invalid = tests.invalid.map((test) => withData(rule, 'diff' in test ? expanded(test) : test));
     this.#tester.run(name, { ...rule, create }, { ...tests, invalid });

@@ -1,7 +1,6 @@
 /* Describes the entry points of a run in terms of the linted file's nodes. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { rowsIn } from '../domain/variants.js';
-import { isArgument } from '../engine/entry-points/invoke.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { nodeOf, type Nodes } from './findings/findings.js';
 import type { EntryPoint, ErrorOutcome } from '../result.js';
@@ -24,7 +23,6 @@ function outcomesOf({ fates }: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[
         client,
         operation,
         ...end,
-        isInjected: isArgument(call.producer),
         rows: rowsIn(call.table, mask),
       };
       appendTo(outcomes, entry, outcome);

@@ -1,9 +1,9 @@
 import type { Linter } from 'eslint';
 import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
-import type { Description } from '../../fixes/offers.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { diagnosticOf, type Diagnostic } from '../../rules/messages/diagnostics.js';
+import { actionText, suggestionText } from '../../rules/messages/fix-descriptions.js';
 import { placeRelativeTo } from '../../rules/messages/relative-places.js';
 import { adviceText, remediesOf } from '../../rules/messages/remedies.js';
 import { rules, type RuleName } from '../../rules/index.js';
@@ -33,7 +33,7 @@ function textsInTimer(
   return texts && { message: texts.message, problem: texts.problem, help: adviceText(texts.help) };
 }
 
-/** ESLint's fix and suggestions, with the whole descriptions and the tiers that its message lacks. */
+/** ESLint's fix and suggestions, with the descriptions and the tiers that its message lacks. */
 function fixFieldsOf(
   { fix, suggestions = [] }: Linter.LintMessage,
   rule: Rule | undefined,
@@ -41,15 +41,17 @@ function fixFieldsOf(
 ): Pick<Report, 'fix' | 'suggestions' | 'noFixReason' | 'hasNoKnownFix'> {
   const offer = finding && rule?.offerFor?.(finding);
   const { description, suggest = [], refusal, hasNoKnownFix } = offer ?? {};
-  const textOf = (offered?: Description<string>): string | undefined => offered && rule?.fixText?.(offered);
 
   return {
-    ...(fix && { fix: { ...fix, description: textOf(description) ?? '' } }),
-    suggestions: suggestions.map((suggestion, index) => ({
-      description: textOf(suggest[index]?.description) ?? suggestion.desc,
-      tier: suggest[index]?.tier === 'editor' ? 'partial' : 'complete',
-      ...suggestion.fix,
-    })),
+    ...(fix && { fix: { ...fix, description: description ? actionText(description) : '' } }),
+    suggestions: suggestions.map((suggestion, index) => {
+      const offered = suggest[index];
+      return {
+        description: offered ? suggestionText(offered.description) : suggestion.desc,
+        tier: offered?.tier === 'editor' ? 'partial' : 'complete',
+        ...suggestion.fix,
+      };
+    }),
     ...(refusal !== undefined && { noFixReason: refusal }),
     ...(hasNoKnownFix && { hasNoKnownFix }),
   };

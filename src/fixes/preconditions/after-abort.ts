@@ -11,14 +11,6 @@ import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { isParameter } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import {
-  ASSUMES_ABORT,
-  FOLLOWS_COMMIT,
-  MENTIONS_ABORT,
-  SAFE,
-  weakest,
-  type Applicability,
-} from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
 import {
@@ -107,27 +99,12 @@ export const mayResend = (context: FixContext, code: TSESTree.Node): boolean =>
   (mayDo(context, code, 'unknown', 'write', 'assign') &&
     reaches(context, code, (node) => ['push', 'unshift'].includes(calledMethod(node)?.name ?? '')));
 
-/**
- * The tier of a fix that makes some statements run after a failed commit.
- *
- * @param error - The name of the caught error.
- */
-export function safetyAfterCommit(
-  context: FixContext,
-  statements: StatementList,
-  error: string,
-): Applicability {
-  const { sourceCode } = context;
+/** Whether statements take the transaction for aborted, so that they must not follow a failed commit. */
+export function assumesAbort(context: FixContext, statements: StatementList): boolean {
   // A log line that says "aborted" misleads only its reader. A status or a `db.rollback()` does damage.
   const actions = statements.filter((statement) => !onlyRecords(context, statement));
-  if (mentionsRollback(sourceCode, actions) || actions.some((action) => mayResend(context, action))) {
-    return ASSUMES_ABORT;
-  }
-  // The caller may take `return false` to mean that nothing was written.
-  const hidesError = exitsOf(statements).some((exit) => !namesIn(sourceCode, exit).has(error));
-  return weakest(
-    suitsFailedCommit(context, statements, error) && !hidesError ? SAFE : FOLLOWS_COMMIT,
-    mentionsRollback(sourceCode, statements) ? MENTIONS_ABORT : SAFE,
+  return (
+    mentionsRollback(context.sourceCode, actions) || actions.some((action) => mayResend(context, action))
   );
 }
 

@@ -5,7 +5,7 @@ import { isHandler } from '../../support/syntax/node-kinds.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { resolved } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { ANY_CODE, MAY_BE_WRAPPED, OTHER_ERRORS, SAFE, type Applicability } from '../applicability.js';
+import { NEEDS_REVIEW, SAFE, UNSEEN_CODE, type Applicability } from '../applicability.js';
 import { directOperationsAt } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { baseOf } from '../restart/references.js';
@@ -50,12 +50,12 @@ function mayThrowOtherErrors(context: FixContext): boolean {
   return objects.length === 0 || !objects.every((object) => isUntouched(context, object));
 }
 
-/** The tier of a fix that relies on a test being never true. */
+/** Whether a fix can rely on a test being never true. */
 export function safetyOfDeadBranch(context: FixContext): Applicability {
-  if (testsUnexpectedCode(context)) return ANY_CODE;
+  if (testsUnexpectedCode(context)) return NEEDS_REVIEW;
   const { handler, mayBeWrapped } = context.finding;
-  if (mayBeWrapped) return MAY_BE_WRAPPED;
+  if (mayBeWrapped) return UNSEEN_CODE;
   // Unknown code may use the producer too, as in `await work(producer)`, and throw what the test looks for.
-  if (isHandler(handler) && awaitsUnknownCode(context, attemptOf(handler))) return OTHER_ERRORS;
-  return mayThrowOtherErrors(context) ? MAY_BE_WRAPPED : SAFE;
+  if (isHandler(handler) && awaitsUnknownCode(context, attemptOf(handler))) return UNSEEN_CODE;
+  return mayThrowOtherErrors(context) ? UNSEEN_CODE : SAFE;
 }

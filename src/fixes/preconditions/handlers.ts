@@ -10,24 +10,15 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import type { Handler } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
-import { nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
 import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { isMutated, isAwaited } from '../../support/syntax/usage.js';
 import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
 import { someNode } from '../../support/syntax/walk.js';
-import {
-  DELIBERATE,
-  NEEDS_RESTART,
-  PASSES_WORK_ON,
-  RUNS_RECOVERY,
-  SAFE,
-  STOPS,
-  type Applicability,
-} from '../applicability.js';
+import { DELIBERATE, SAFE, STOPS, type Applicability } from '../applicability.js';
 import { directOperationsAt, reaches } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
+import type { FixContext } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
-import { doesOnly, mayDo, PASSIVE } from '../effects.js';
+import { mayDo } from '../effects.js';
 import { hasOtherFailures } from './failures.js';
 import { explainsSwallowing } from './prose.js';
 
@@ -61,33 +52,10 @@ export function isUnguarded(call: TSESTree.Node): boolean {
   return isAwaited(call) && !guard;
 }
 
-/** Whether a call has a handler of its own that throws nothing, as in `tx.abort().catch(log)`. */
-export function dropsOwnError(source: Source, call: TSESTree.Node): boolean {
-  const next = nextInChain(call);
-  const guard = next ? rejectionHandlerOf(next) : !isUnguarded(call) && enclosingTry(call)?.handler;
-  return !!guard && !/throw|reject/i.test(source.getText(guard));
-}
-
-/**
- * The tier for making a handler throw. There is no fix if it passes the record on, as to a dead-letter topic,
- * or if `safetyOfPropagating` refuses one.
- */
-export function safetyOfRethrowing(context: FixContext, handler: Handler): Applicability {
-  return passesWorkOn(context, handler) ? PASSES_WORK_ON : safetyOfPropagating(context, handler);
-}
-
 /** Refuses to let errors out of a handler that ignores them on purpose, or skips bad items in a loop. */
 export function safetyOfPropagating(context: FixContext, handler: Handler): Applicability {
   if (explainsSwallowing(context.sourceCode, handler)) return DELIBERATE;
   return isInLoop(handler.parent) && hasOtherFailures(context, attemptOf(handler)) ? STOPS : SAFE;
-}
-
-/** The tier of a fix that makes some statements of a handler run for more errors than before. */
-export function safetyOfReaching(context: FixContext, code: readonly TSESTree.Node[]): Applicability {
-  if (code.some((statement) => mayDo(context, statement, 'exit'))) return NEEDS_RESTART;
-  return code.every((statement) => doesOnly(context, statement, ...PASSIVE, 'abort', 'close'))
-    ? SAFE
-    : RUNS_RECOVERY;
 }
 
 /**

@@ -1,7 +1,6 @@
 /*
- * Follows a new exception through the file. It does no harm if every path ends in a handler, or leaves a
- * function that already rethrows. Otherwise a caller may not await it, and an unhandled rejection ends the
- * process.
+ * Follows a new exception through the file, and refuses the fix if it would skip clean-up, go unhandled, or
+ * make the application's own errors fatal.
  */
 import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -16,34 +15,22 @@ import {
 } from '../../support/syntax/promise-chain.js';
 import { wrapped } from '../../support/syntax/unwrapped.js';
 import { globalPathOf, variableOf } from '../../support/syntax/variables.js';
-import {
-  ENDS_SCRIPT,
-  hasReason,
-  RUNS_RECOVERY,
-  SAFE,
-  SKIPS_WORK,
-  STOPS,
-  STOPS_CONSUMER,
-  UNHANDLED,
-  UNKNOWN_CALLERS,
-  weakest,
-  type Applicability,
-} from '../applicability.js';
+import { SAFE, SKIPS_WORK, STOPS, UNHANDLED, weakest, type Applicability } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
-import { isCertainResponse } from './after-abort.js';
 import { withBind, isGivenToConsumer } from './consumers.js';
 import { localCallee, reaches } from '../calls.js';
-import { doesOnly, mayDo, PASSIVE } from '../effects.js';
+import { mayDo } from '../effects.js';
 import { endsLoop, skipsCleanup } from './skipped-work.js';
 import { hasOtherFailures } from './failures.js';
-import { attemptOf, caughtNameOf } from './handlers.js';
+import { attemptOf } from './handlers.js';
 
 interface Search extends FixContext {
-  /** A handler on the way already rethrows some errors, so callers in other files must expect a rejection. */
-  readonly isExpected?: boolean;
   /** The code can also throw errors that do not come from the client, and those propagate too. */
   readonly hasOtherErrors: boolean;
 }
+
+/** No objection, like `SAFE`. The exception leaves the top level, and so ends the process. */
+const ENDS_SCRIPT: Applicability = { ...SAFE };
 
 /** The functions whose callers are being checked. A recursive call adds no new caller. */
 type Callers = ReadonlySet<FunctionNode>;
@@ -57,7 +44,7 @@ function attemptAt({ finding }: FixContext, place: TSESTree.Node): TSESTree.Node
 }
 
 /**
- * The tier of a fix that lets an error propagate where the program used to continue.
+ * Judges a fix that lets an error propagate where the program used to continue.
  *
  * @param place - The statement that will throw, or the promise that will reject.
  */
@@ -68,10 +55,7 @@ export function propagationFrom(context: FixContext, place: TSESTree.Node): Appl
 
   const follow = place.type === T.CallExpression ? followPromise : followThrow;
   const further = follow({ ...context, hasOtherErrors }, place, new Set());
-  return weakest(
-    unlessWorkIsSkipped(context, place, further),
-    context.finding.isInConsumer ? STOPS_CONSUMER : SAFE,
-  );
+  return unlessWorkIsSkipped(context, place, further);
 }
 
 /**
@@ -83,28 +67,18 @@ function unlessWorkIsSkipped(
   node: TSESTree.Node,
   further: Applicability,
 ): Applicability {
-  const onlyEndsScript = further.reasons.length === 1 && hasReason(further, ENDS_SCRIPT);
+  const onlyEndsScript = further === ENDS_SCRIPT;
   return skipsCleanup(context, node, onlyEndsScript) || endsLoop(context, node) ? SKIPS_WORK : further;
 }
 
 /**
- * The tier for a handler that now receives more errors. Only the top-level handler of a script may exit the
- * process for errors of any kind.
+ * Whether a handler would now end the process for the application's own errors too. Only the top-level
+ * handler of a script may do that.
  */
-function safetyOfHandler(context: Search, handler: TSESTree.Node | null | undefined): Applicability {
-  const code = isHandler(handler) ? handler : handler && declaredFunction(context.sourceCode, handler);
-  if (!code) return SAFE;
-  // A handler inside a function would end the process for the application's own errors too.
-  if (context.hasOtherErrors && enclosingFunction(handler ?? code) && mayDo(context, code, 'exit')) {
-    return STOPS;
-  }
-
-  const error = caughtNameOf(code);
-  const suitsAnyError = (statement: TSESTree.Node): boolean =>
-    doesOnly(context, statement, ...PASSIVE, 'abort', 'close', 'exit') ||
-    isCertainResponse(context.sourceCode, statement, error);
-  const statements = code.body.type === T.BlockStatement ? code.body.body : [code.body];
-  return statements.every(suitsAnyError) ? SAFE : RUNS_RECOVERY;
+function exitsForOtherErrors(context: Search, handler: TSESTree.Node | null | undefined): boolean {
+  if (!handler || !context.hasOtherErrors || !enclosingFunction(handler)) return false;
+  const code = isHandler(handler) ? handler : declaredFunction(context.sourceCode, handler);
+  return code !== undefined && mayDo(context, code, 'exit');
 }
 
 /** Follows an exception that is thrown at a node. */
@@ -117,27 +91,21 @@ function followThrow(context: Search, node: TSESTree.Node, callers: Callers): Ap
   }
 
   const { handler } = attempt;
-  const ofHandler = safetyOfHandler(context, handler);
+  if (exitsForOtherErrors(context, handler)) return STOPS;
   if (handler && !mayRethrow(context, handler)) {
     // The error ends here, but a handler that leaves, as with `return`, skips the code after the `try`.
-    return exitsOf(handler.body.body).length > 0
-      ? unlessWorkIsSkipped(context, attempt, ofHandler)
-      : ofHandler;
+    return exitsOf(handler.body.body).length > 0 ? unlessWorkIsSkipped(context, attempt, SAFE) : SAFE;
   }
-  const further = followThrow(handler ? pastHandler(context) : context, attempt, callers);
-  return weakest(ofHandler, unlessWorkIsSkipped(context, attempt, further));
+  return unlessWorkIsSkipped(context, attempt, followThrow(context, attempt, callers));
 }
-
-const pastHandler = (search: Search): Search => ({ ...search, isExpected: true });
 
 /** Follows the rejection of a promise, along its chain and then to the code that awaits or returns it. */
 function followPromise(context: Search, promise: TSESTree.Node, callers: Callers): Applicability {
   const next = nextInChain(promise);
   if (next) {
     const handler = rejectionHandlerOf(next);
-    const ofHandler = safetyOfHandler(context, handler);
-    if (handler && !mayRethrow(context, handler)) return ofHandler;
-    return weakest(ofHandler, followPromise(handler ? pastHandler(context) : context, next, callers));
+    if (exitsForOtherErrors(context, handler)) return STOPS;
+    return handler && !mayRethrow(context, handler) ? SAFE : followPromise(context, next, callers);
   }
 
   const node = wrapped(promise);
@@ -173,18 +141,14 @@ function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
   });
 }
 
-/** Unknown callers expect a rejection if the function already rethrows some errors. */
-const safetyForUnknownCallers = ({ isExpected }: Search): Applicability =>
-  isExpected ? SAFE : UNKNOWN_CALLERS;
-
 /** Follows the rejection of a function to each of its callers. */
 function followToCallers(context: Search, fn: FunctionNode, callers: Callers): Applicability {
   if (callers.has(fn)) return SAFE;
   const references = fn.generator ? undefined : referencesTo(context.sourceCode, fn);
   const more = new Set(callers).add(fn);
-  // A function without a reference may be called by another script.
-  if (!references?.length) return safetyForUnknownCallers(context);
-  return weakest(...references.map((reference) => followReference(context, reference, more)));
+  const ofCallers = references?.map((reference) => followReference(context, reference, more)) ?? [];
+  const alwaysEndsScript = ofCallers.length > 0 && ofCallers.every((found) => found === ENDS_SCRIPT);
+  return alwaysEndsScript ? ENDS_SCRIPT : weakest(...ofCallers);
 }
 
 /** Follows one reference to a function that now rejects: a call of it, or its use as a callback. */
@@ -192,8 +156,7 @@ function followReference(context: Search, reference: TSESTree.Node, callers: Cal
   const use = withBind(reference);
   const { parent } = use;
   if (parent?.type !== T.CallExpression) {
-    if (!isGivenToConsumer(use)) return safetyForUnknownCallers(context);
-    return context.hasOtherErrors ? STOPS : STOPS_CONSUMER;
+    return isGivenToConsumer(use) && context.hasOtherErrors ? STOPS : SAFE;
   }
   if (parent.callee === use || isChainCall(parent)) return followPromise(context, parent, callers);
   // `withLock(task)`: if the analysis has seen the wrapper run the task, assume that it rejects when the task

@@ -5,14 +5,7 @@ import { isAbsentValue, type LoopNode } from '../../support/syntax/node-kinds.js
 import { memberName } from '../../support/syntax/static-name.js';
 import { isMutated, isWritten } from '../../support/syntax/usage.js';
 import { isDeclaredAsExport, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
-import {
-  MAY_SKIP_LOOP,
-  NEEDS_REVIEW,
-  ENTERS_LOOP,
-  SAFE,
-  weakest,
-  type Applicability,
-} from '../applicability.js';
+import { ENTERS_LOOP, NEEDS_REVIEW, SAFE, weakest, type Applicability } from '../applicability.js';
 import { definitionOf } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { isKept, type Change } from '../editing/change.js';
@@ -66,7 +59,7 @@ export function initialValueOf(
   return constantOf(source, expression, valueOfName);
 }
 
-/** The tier of a fix that runs the body of a loop without testing all its conditions first. */
+/** Judges a fix that runs the body of a loop without testing all its conditions first. */
 export function safetyOfEntering(context: FixContext, loop: LoopNode, change: Change): Applicability {
   const { sourceCode: source } = context;
   if (loop.type === T.DoWhileStatement) return SAFE;
@@ -78,9 +71,7 @@ export function safetyOfEntering(context: FixContext, loop: LoopNode, change: Ch
     if (value) return SAFE; // the condition holds at the start
     // `let isDone = item.isDryRun; while (!isDone) …` skips the attempt on purpose.
     if (value !== undefined || !limitsIn(source, [test], stepsIn(source, loop)).has(test)) return ENTERS_LOOP;
-    // `retry <= maxRetries` holds at first even with no retries, whereas `attempt < maxAttempts` may not.
-    const allowsZero = test.type === T.BinaryExpression && test.operator === '<=' && valueOf(test.left) === 0;
-    return allowsZero ? NEEDS_REVIEW : MAY_SKIP_LOOP;
+    return NEEDS_REVIEW; // `attempt < maxAttempts` may not allow a first attempt
   };
   return weakest(
     ...conditionsOf(loop)

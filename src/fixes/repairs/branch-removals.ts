@@ -8,11 +8,10 @@ import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { isHandler, type Handler } from '../../support/syntax/node-kinds.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { EMPTIES_HANDLER, weakest } from '../applicability.js';
+import { NEEDS_REVIEW } from '../applicability.js';
 import { limited, named, type Candidate, type FixContext, type Source } from '../candidate.js';
 import { isKept, type Change } from '../editing/change.js';
 import { withoutHandler } from '../editing/removal.js';
-import { safetyOfDeadBranch } from '../preconditions/dead-branches.js';
 import { safetyOfPropagating } from '../preconditions/handlers.js';
 import { finished, type Repair } from './repair.js';
 
@@ -42,7 +41,7 @@ function propagation(context: FixContext, handler: Handler, removal: Change): Ca
   const keepsComment = sourceCode.getCommentsInside(handler).some((comment) => isKept(comment, removal));
   const change = canPropagate && !keepsComment && withoutHandler(sourceCode, handler);
   if (!change) return [];
-  const applicability = weakest(safetyOfPropagating(context, handler), safetyOfDeadBranch(context));
+  const applicability = safetyOfPropagating(context, handler);
   return named('removeCatch', finished(context, [{ change, applicability, raisesAt: parent }]));
 }
 
@@ -50,7 +49,7 @@ export function branchRemovals(context: FixContext, repairs: readonly Repair[]):
   const { handler } = context.finding;
   return named('removeBranch', finished(context, repairs)).flatMap((removal) =>
     isHandler(handler) && leavesEmpty(context.sourceCode, handler, removal.change)
-      ? [...propagation(context, handler, removal.change), ...limited([removal], EMPTIES_HANDLER)]
+      ? [...propagation(context, handler, removal.change), ...limited([removal], NEEDS_REVIEW)]
       : [removal],
   );
 }

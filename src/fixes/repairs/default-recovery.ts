@@ -1,18 +1,11 @@
 /* Sends unknown errors to the recovery that a handler has for other errors. */
-import { contains, enclosingTry } from '../../support/syntax/enclosing.js';
+import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import { isFunction, isHandler, isLoop, isText, type Handler } from '../../support/syntax/node-kinds.js';
 import { resolved, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import {
-  DROPS_LOG,
-  OUTDATES_LOG,
-  REACHES_OUTER_CATCH,
-  SAFE,
-  weakest,
-  type Applicability,
-} from '../applicability.js';
+import { SAFE } from '../applicability.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
 import { defaultOf, isBareExit, linesOf, type BranchNode } from '../editing/default-of.js';
@@ -106,12 +99,6 @@ function withoutCondition(context: FixContext, found: GuardedRecovery): Change |
   return hidesLaterTest(branch, code) ? undefined : [forced(condition, value)];
 }
 
-/** The tier for a `throw` in the default. A line such as `console.warn('skipped')` may then be false. */
-function safetyOfAddedThrow(source: Source, branch: BranchNode): Applicability {
-  const { statements } = defaultOf(source, branch);
-  return statements.every(alwaysLeaves) || hasThrow(statements) ? SAFE : OUTDATES_LOG;
-}
-
 /** The candidates that make one branch of a handler its default, best first. */
 function asDefault(
   context: FixContext,
@@ -125,12 +112,8 @@ function asDefault(
   if (needsNarrowedError(context, found, needed)) return [];
 
   const throws = hasThrow(code);
-  const reachesOuterCatch = throws && !!enclosingTry(handler.parent)?.handler;
   const common = {
-    applicability: weakest(
-      safetyAsDefault(context, handler, needed, recovery),
-      reachesOuterCatch ? REACHES_OUTER_CATCH : SAFE,
-    ),
+    applicability: safetyAsDefault(context, handler, needed, recovery),
     recovery,
     raisesAt: throws && finding.detail !== 'skipped' ? handler.parent : undefined,
     // The fix may delete only duplicates of the recovery, and an early exit that skips nothing else.
@@ -154,24 +137,7 @@ function asDefault(
   }
   const postponed = recovery === 'replaces' && withExitAfterRecovery(context, found);
   if (postponed) repairs.push({ ...common, change: postponed, raisesAt: undefined });
-  if (copy) {
-    const applicability = weakest(
-      common.applicability,
-      throws ? safetyOfAddedThrow(sourceCode, branch) : SAFE,
-    );
-    repairs.push({ ...common, change: copy, applicability });
-  }
-  // The last resort deletes the log line of the old default, and says so.
-  if (unconditional && throws) {
-    const onlyLogs = (statement: TSESTree.Node): boolean =>
-      onlyRecords(context, statement) && doesOnly(context, statement, 'log');
-    repairs.push({
-      ...common,
-      change: unconditional,
-      applicability: weakest(common.applicability, DROPS_LOG),
-      mayDrop: (statement) => common.mayDrop(statement) || onlyLogs(statement),
-    });
-  }
+  if (copy) repairs.push({ ...common, change: copy });
   return finished(context, repairs);
 }
 

@@ -11,7 +11,7 @@ import { isAbsentValue, isFunction, type FunctionNode } from '../../support/synt
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { variableOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { CALLBACK_GETS_ERROR, DELIBERATE } from '../applicability.js';
+import { DELIBERATE, SAFE } from '../applicability.js';
 import { isPromiseCall } from '../calls.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
@@ -36,7 +36,7 @@ export function errorToCallback({ sourceCode, target }: FixContext, fn: Function
   // After a success the client passes `null`, and the callback must get what it got before.
   const argument = first?.type === T.Literal ? error.name : `${error.name} || undefined`;
   const edit = first ? replaced(first.range, argument) : inserted(call.range[1] - 1, argument);
-  const applicability = explainsSwallowing(sourceCode, fn) ? DELIBERATE : CALLBACK_GETS_ERROR;
+  const applicability = explainsSwallowing(sourceCode, fn) ? DELIBERATE : SAFE;
   return [{ change: [edit], applicability, data: { name: error.name } }];
 }
 

@@ -4,7 +4,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import type { Handler } from '../../support/syntax/node-kinds.js';
 import { usesOf } from '../../support/syntax/variables.js';
-import { RUNS_RECOVERY, SAFE, weakest } from '../applicability.js';
+import { SAFE, safeIf } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
 import { replaced, spanOf, type Change, type Edit } from '../editing/change.js';
 import { decided, withoutTest } from '../editing/dead-branch.js';
@@ -13,7 +13,7 @@ import { isRethrow, removedWithLine, statementsAfter, statementsBefore } from '.
 import { isCertainResponse } from '../preconditions/after-abort.js';
 import { operationsIn } from '../calls.js';
 import { doesOnly, PASSIVE } from '../effects.js';
-import { attemptOf, caughtNameOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
+import { attemptOf, caughtNameOf, errorOf } from '../preconditions/handlers.js';
 import { statementsOfDefault } from '../simplifier/switches.js';
 import { canForce } from './forcible-tests.js';
 import type { Repair } from './repair.js';
@@ -94,13 +94,14 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
   const isSameFailure = rethrows && code.every((statement) => doesOnly(context, statement, ...PASSIVE));
   const closes = code.some((statement) => operationsIn(context, statement).includes('close'));
   const errorName = caughtNameOf(handler);
-  // A response with any HTTP status, as in `res.status(500).end()`, or `next(error)` does not lower the tier.
-  const exceptResponses = code.filter((statement) => !isCertainResponse(sourceCode, statement, errorName));
+  // A response may have any HTTP status, as in `res.status(500).end()`, or be `next(error)`.
+  const suitsAnyError = (statement: TSESTree.Node): boolean =>
+    isCertainResponse(sourceCode, statement, errorName) || doesOnly(context, statement, ...PASSIVE, 'abort');
   return [
     {
       change: bypass.change,
       autofix: isSameFailure ? { is: 'remove-repeat', attempt: attemptOf(handler) } : undefined,
-      applicability: weakest(safetyOfReaching(context, exceptResponses), closes ? RUNS_RECOVERY : SAFE),
+      applicability: safeIf(!closes && code.every(suitsAnyError)),
       between: [handler], // the code that ran between the two attempts
       // The fix may delete the retry, what follows it, and its preparation, such as a wait or a count.
       mayDrop: (statement) =>
@@ -112,11 +113,11 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
 }
 
 /**
- * Whether to try `forcedGuard` first. The handler must have a `throw`, and the repair the top tier, which it
- * gets if the branch for the other errors at most logs, waits, aborts or sends a response.
+ * Whether to try `forcedGuard` first. The handler must have a `throw`, and the repair must be safe, as it
+ * is if the branch for the other errors at most logs, waits, aborts or sends a response.
  */
 export const prefersForcedGuard = ([guard]: readonly Repair[], handler: Handler): boolean =>
-  guard?.applicability?.tier === 'autofix' && canThrow(handler);
+  guard?.applicability === SAFE && canThrow(handler);
 
 /**
  * Removes a test that no error passes. If the test is inside a predicate or stored in a constant, removes the

@@ -15,9 +15,8 @@ import { importedFrom } from '../../support/syntax/imported-from.js';
 import { isHandler } from '../../support/syntax/node-kinds.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { BRANCH_MAY_RUN } from '../applicability.js';
 import { functionOf } from '../calls.js';
-import { limited, type Candidate, type FixContext } from '../candidate.js';
+import type { Candidate, FixContext } from '../candidate.js';
 import { withoutTest } from '../editing/dead-branch.js';
 import { doesOnly, LOG_LEVELS, mayDo } from '../effects.js';
 import { callsApplication } from '../preconditions/application-calls.js';
@@ -65,7 +64,7 @@ export function withoutLiveTest(context: FixContext): Candidate<RemovalIds>[] {
   const { change, dropped = [] } = withoutTest(sourceCode, node, isPure) ?? {};
   if (!change || hasOtherWork(context, dropped)) return [];
   // If the rest of the handler rethrows, the abort may now be reported as unguarded. It always was unguarded.
-  return limited(branchRemovals(context, [{ change }]), BRANCH_MAY_RUN).map((fix) =>
-    fix.messageId === 'removeBranch' ? { ...fix, followUps: { 'unguarded-abort': fix.messageId } } : fix,
+  return branchRemovals(context, [{ change }]).map((fix) =>
+    fix.messageId === 'removeBranch' ? { ...fix, mayUncover: ['unguarded-abort'] } : fix,
   );
 }

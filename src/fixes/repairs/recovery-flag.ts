@@ -9,7 +9,6 @@ import { isHandler } from '../../support/syntax/node-kinds.js';
 import { isWritten } from '../../support/syntax/usage.js';
 import { usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { IN_DOUBT, RECONNECTS, weakest } from '../applicability.js';
 import type { FixContext, Unnamed } from '../candidate.js';
 import { isTested } from '../editing/dead-branch.js';
 import { enclosingStatement } from '../editing/statements.js';
@@ -38,11 +37,7 @@ export function withRecoveryFlag(context: FixContext): Unnamed[] {
     .find(({ right }) => testsOnlyError(context, right, error) && doesOnly(context, right, 'compute'))?.right;
   if (!test) return [];
 
-  const common = {
-    recovery: 'replaces',
-    applicability: weakest(RECONNECTS, IN_DOUBT),
-    mayDrop: () => false,
-  } as const;
+  const common = { recovery: 'replaces', mayDrop: () => false } as const;
   const repairs = [true, false].map((value) => ({ ...common, change: [forced(test, value)] }));
   return finished(context, repairs);
 }

@@ -1,17 +1,9 @@
-/* The risks of removing a retry or a branch. Each one lowers the tier of the fix, or adds to its title. */
+/* The risks of removing a retry or a branch. Each one rules out an autofix, or any fix. */
 import { enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
 import { isLoop, type Handler } from '../../support/syntax/node-kinds.js';
-import {
-  KEEPS_COMMENT,
-  MENTIONS_RETRY,
-  OTHER_WORK,
-  SAFE,
-  STOPS,
-  weakest,
-  type Applicability,
-} from '../applicability.js';
+import { NEEDS_REVIEW, SAFE, STOPS, weakest, type Applicability } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
 import { nodesTouchedBy } from '../editing/affected.js';
 import { isKept, type Change } from '../editing/change.js';
@@ -22,7 +14,7 @@ import { announcesRetry, isProse } from '../preconditions/prose.js';
 import { fatesIn } from '../verification/recovery.js';
 import { safetyOfEntering } from './attempt-count.js';
 
-/** The tier for removing a loop but keeping its body, which then runs even where the loop ran zero times. */
+/** Judges removing a loop but keeping its body, which then runs even where the loop ran zero times. */
 export function safetyOfRemovedLoops(context: FixContext, change: Change): Applicability {
   const { sourceCode } = context;
   const loops = nodesTouchedBy(sourceCode, change)
@@ -56,21 +48,14 @@ function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext
 }
 
 /** Whether a change leaves a comment or a log line behind that may no longer be true. */
-export function safetyOfProse(context: FixContext, change: Change, removesRetry: boolean): Applicability {
-  if (removesRetry && leavesRetryProse(context, change)) return MENTIONS_RETRY;
-  return orphansComment(context.sourceCode, change) ? KEEPS_COMMENT : SAFE;
-}
+export const outdatesProse = (context: FixContext, change: Change, removesRetry: boolean): boolean =>
+  (removesRetry && leavesRetryProse(context, change)) || orphansComment(context.sourceCode, change);
 
-/**
- * Lowers the tier if the attempt also awaits other work, such as a database call, which would lose its retry
- * too.
- */
+/** The attempt may also await other work, such as a database call, which would lose its retry too. */
 export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Node): Applicability {
   const { analysis, finding } = context;
-  if (!awaitsUnknownCode(context, attempt)) {
-    return SAFE;
-  }
-  return fatesIn(analysis, finding.call).includes('exits') ? STOPS : OTHER_WORK;
+  if (!awaitsUnknownCode(context, attempt)) return SAFE;
+  return fatesIn(analysis, finding.call).includes('exits') ? STOPS : NEEDS_REVIEW;
 }
 
 /** Whether a handler has a `throw`. If not, a repair that adds one lets errors escape for the first time. */

@@ -5,7 +5,7 @@
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { usesOf } from '../../support/syntax/variables.js';
-import { SAFE, weakest } from '../applicability.js';
+import { SAFE, safeIf, weakest } from '../applicability.js';
 import { meetsConditions } from '../autofixes.js';
 import { isSafeDeletion } from '../deletion-gate.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
@@ -15,7 +15,7 @@ import { inlineCounter } from '../simplifier/constants.js';
 import { DELETIONS, REWRITES } from '../simplifier/rewrites.js';
 import { simplified } from '../simplifier/simplified.js';
 import { leavesGiveUpTest } from './give-up-test.js';
-import { safetyOfProse, safetyOfRemovedLoops } from './repair-safety.js';
+import { outdatesProse, safetyOfRemovedLoops } from './repair-safety.js';
 
 /** An edit that follows from the path of a finding, before it is simplified. */
 export interface Repair extends Unnamed {
@@ -49,7 +49,7 @@ function simplifiedRepair(
 }
 
 /**
- * The candidates for some repairs, each simplified and with its tier. A repair is dropped if its simplified
+ * The candidates for some repairs, each simplified and judged. A repair is dropped if its simplified
  * form is wrong, or has the same text as an earlier one.
  */
 export function finished(context: FixContext, repairs: readonly Repair[]): Unnamed[] {
@@ -63,7 +63,7 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
     if (between && leavesGiveUpTest(context, edits, between)) continue;
 
     const { text } = new ChangedText(sourceCode.text, edits);
-    const prose = safetyOfProse(context, edits, between !== undefined);
+    const prose = safeIf(!outdatesProse(context, edits, between !== undefined));
     const applicability = weakest(repair.applicability ?? SAFE, prose, safetyOfRemovedLoops(context, edits));
     if (!byText.has(text)) byText.set(text, { ...repair, change: edits, applicability, isRepair: true });
   }

@@ -11,7 +11,7 @@ import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { exitsOf } from '../../support/syntax/exits.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { ENDS_TRANSACTION, weakest } from '../applicability.js';
+import { weakest } from '../applicability.js';
 import { directOperationsAt } from '../calls.js';
 import type { FixContext, Unnamed } from '../candidate.js';
 import type { Change } from '../editing/change.js';
@@ -57,7 +57,6 @@ export function withoutResendOnlyHandler(context: FixContext): Unnamed[] {
   if (deadTest || breaksOnFailedSend(client) || handler?.type !== T.CatchClause) return [];
   if (!onlyResendsAndLogs(context, handler)) return [];
   const applicability = weakest(
-    ENDS_TRANSACTION,
     safetyOfPropagating(context, handler),
     safetyOfSingleAttempt(context, handler.parent.block),
   );

@@ -3,7 +3,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { isHandler, isLoop, type Handler } from '../../support/syntax/node-kinds.js';
 import { isParameter } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
-import { OTHER_WORK, SAFE, weakest } from '../applicability.js';
+import { safeIf, weakest } from '../applicability.js';
 import { performs } from '../calls.js';
 import { limited, type FixContext, type Unnamed } from '../candidate.js';
 import { attemptOf } from '../preconditions/handlers.js';
@@ -55,6 +55,6 @@ export function withoutRetry(context: FixContext): Unnamed[] {
   const repairs = isGeneric ? [] : withoutLoopOrSecondCall(context);
   return limited(
     finished(context, repairs.length > 0 ? repairs : withoutNeedlessCall(context)),
-    weakest(safetyOfSingleAttempt(context, attempt), runsCallback ? OTHER_WORK : SAFE),
+    weakest(safetyOfSingleAttempt(context, attempt), safeIf(!runsCallback)),
   );
 }

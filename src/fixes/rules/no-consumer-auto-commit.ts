@@ -2,7 +2,6 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import type { Finding } from '../../analysis/result.js';
 import { profileOf } from '../../clients/index.js';
 import { isDeclaredAsExport, resolved, variableOf } from '../../support/syntax/variables.js';
-import { NEEDS_ALL_OFFSETS } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';
@@ -55,7 +54,7 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
       return replaced(value.range, isString ? value.raw.replace('true', 'false') : 'false');
     };
     const change = given ? [switchOff(given)] : appendedProperty(sourceCode, object, setting);
-    return [{ change, messageId: 'switchOff', data: { setting }, applicability: NEEDS_ALL_OFFSETS }];
+    return [{ change, messageId: 'switchOff', data: { setting } }];
   };
 
   const options = editableObjectOf('arguments' in node ? node.arguments[0] : node);

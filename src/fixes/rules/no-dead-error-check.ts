@@ -4,79 +4,28 @@ import { isAlternative } from '../../support/syntax/alternatives.js';
 import { closeNames } from '../../support/syntax/close-names.js';
 import { enclosingCatch } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves } from '../../support/syntax/exits.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
 import { memberName } from '../../support/syntax/static-name.js';
-import { nodesIn } from '../../support/syntax/walk.js';
 import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.js';
-import {
-  MAY_BE_INTENDED,
-  RUNS_RECOVERY,
-  SAFE,
-  UNCOVERS_MISTAKE,
-  UNRESOLVED,
-  weakest,
-} from '../applicability.js';
-import { safetyForOtherFiles } from '../preconditions/possible-callers.js';
+import { SAFE, UNRESOLVED } from '../applicability.js';
 import { limited, named, type Candidate, type FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
-import { withoutTest, type Removal } from '../editing/dead-branch.js';
+import { withoutTest } from '../editing/dead-branch.js';
 import { losesComment } from '../editing/statements.js';
 import { doesOnly, PASSIVE } from '../effects.js';
-import { safetyOfReaching } from '../preconditions/handlers.js';
 import { withRealTable } from '../repairs/code-table.js';
 import { hasFixProperty } from '../fix-properties.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
-/** What the report's help asks for. */
-export type Advised = 'removal' | 'correction' | 'either';
-
 /** Rewrites an error test that is never true to what it was meant to test, or removes it. */
-export function liveTest(context: FixContext, advised: Advised): Candidate<MessageIds>[] {
+export function liveTest(context: FixContext): Candidate<MessageIds>[] {
   const { finding } = context;
-  // Correcting the test would start a resend or a second abort.
-  if (finding.detail === 'repeats') return removal(context);
-  const removals = limited(removal(context), isDispensable(context, advised) ? SAFE : MAY_BE_INTENDED);
-  // The test guards the only recovery. A corrected one would still skip it after an unknown error.
-  if (finding.detail === 'recovers') return removals;
+  // Correcting the test would start a resend or a second abort. Or the test guards the only recovery, which a
+  // corrected one would still skip after an unknown error.
+  if (finding.detail === 'repeats' || finding.detail === 'recovers') return removal(context);
   // The test reads a table of codes that does not exist. It is not false: it throws.
   if (finding.quoted?.['property'] === 'throws') return realTable(context);
-  const corrections = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
-  // A corrected test's branch runs for the first time. If that branch is not found, judge the whole handler.
-  const branch = corrections.length > 0 ? withoutDeadTest(context)?.dropped : [];
-  const ofBranch = safetyOfReaching(context, branch ?? [finding.handler ?? finding.node]);
-  return [...limited(corrections, weakest(ofBranch, safetyForOtherFiles(context))), ...removals];
-}
-
-const withoutDeadTest = (context: FixContext): Removal | undefined =>
-  withoutTest(context.sourceCode, context.finding.node, (test) => doesOnly(context, test, 'compute'));
-
-/**
- * Whether a dead test can be removed without hiding what the program was meant to do. It cannot if it may
- * have been meant to select a retry: by a `continue`, `return` or `break`, by setting a flag, or by avoiding
- * a throw, as in `if (isTimeout) log(error); else throw error`.
- */
-function isDispensable(context: FixContext, advised: Advised): boolean {
-  if (advised === 'removal') return true;
-  const { sourceCode } = context;
-  const dropped = withoutDeadTest(context)?.dropped;
-  // The test is one of several alternatives, as in `if (isDead || isOther)`, so its branch stays.
-  if (!dropped) return advised === 'either';
-  const has = (code: TSESTree.Node, types: readonly T[]): boolean =>
-    nodesIn(sourceCode, code).some((node) => hasType(node, types));
-  const selectsNoRetry = (branch: TSESTree.Node): boolean => {
-    const choice = branch.parent?.type === T.SwitchCase ? branch.parent.parent : branch.parent;
-    // In a `switch`, a `break` only ends its case. In an `if`, it leaves a loop.
-    const jumps = [T.ContinueStatement, T.ReturnStatement];
-    if (choice?.type === T.IfStatement) jumps.push(T.BreakStatement);
-    else if (choice?.type !== T.SwitchStatement) return false;
-    const throws = dropped.some((code) => has(code, [T.ThrowStatement]) && alwaysLeaves(code));
-    // A branch that always leaves and can throw selects a retry only if it also has a jump.
-    if (throws) return !has(branch, jumps);
-    return !has(choice, [...jumps, T.ThrowStatement, T.AssignmentExpression]);
-  };
-  return dropped.length > 0 && dropped.every(selectsNoRetry);
+  return [...respelled(context), ...withoutTypo(context), ...testsNestedError(context), ...removal(context)];
 }
 
 /**
@@ -93,7 +42,8 @@ function expectedIn(test: TSESTree.Node): TSESTree.Node {
  * would hide the missing recovery.
  */
 function removal(context: FixContext): Candidate<MessageIds>[] {
-  const removed = withoutDeadTest(context);
+  const isPure = (test: TSESTree.Node): boolean => doesOnly(context, test, 'compute');
+  const removed = withoutTest(context.sourceCode, context.finding.node, isPure);
   const recovers = (code: TSESTree.Node): boolean => !doesOnly(context, code, ...PASSIVE);
   return removed && !losesComment(context.sourceCode, removed.change) && !removed.dropped?.some(recovers)
     ? [{ change: removed.change, messageId: 'removeTest' }]
@@ -238,17 +188,10 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
  */
 function realTable(context: FixContext): Candidate<MessageIds>[] {
   const handler = enclosingCatch(context.finding.node);
-  const reaching = handler ? safetyOfReaching(context, [handler.body]) : RUNS_RECOVERY;
   // The handler's other mistakes take effect only once the test stops throwing. Verification does not see
   // them as new, because the analysis continues past the TypeError.
-  const hidden = context.analysis.allFindings.filter(
-    (other) => handler && other.handler === handler && other.kind !== 'dead-test',
+  const isHarmful = context.analysis.allFindings.some(
+    (other) => handler && other.handler === handler && hasFixProperty(other.kind, 'corrupts-output'),
   );
-  const isHarmful = hidden.some(({ kind }) => hasFixProperty(kind, 'corrupts-output'));
-  const ofHidden = isHarmful ? UNRESOLVED : UNCOVERS_MISTAKE;
-  const uncovering = hidden.length > 0 ? ofHidden : SAFE;
-  return limited(
-    named('table', withRealTable(context)),
-    weakest(reaching, uncovering, safetyForOtherFiles(context)),
-  );
+  return limited(named('table', withRealTable(context)), isHarmful ? UNRESOLVED : SAFE);
 }

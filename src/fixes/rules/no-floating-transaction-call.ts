@@ -9,22 +9,17 @@ import {
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
-import { SAFE, weakest } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guarded, mayLogAbortError } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
 import { inTurn } from '../editing/in-turn.js';
-import { safetyOfAwait, safetyOfLoop } from '../preconditions/interleaving.js';
 import { skipsCleanup } from '../preconditions/skipped-work.js';
 
-type MessageIds = 'await' | 'loop' | 'makeAsync' | 'waitThenAbort';
+type MessageIds = 'await' | 'loop' | 'makeAsync';
 
 /** Awaits the promise of an operation where it is discarded. */
 export const awaitFixes = (context: FixContext): Candidate<MessageIds>[] =>
-  awaitCandidates(context).map((candidate) => ({
-    ...candidate,
-    followUps: { 'left-open': 'waitThenAbort' },
-  }));
+  awaitCandidates(context).map((candidate) => ({ ...candidate, mayUncover: ['left-open'] }));
 
 /** Whether a function or the top level can await. Only a callback of a promise chain may become async. */
 function canAwaitIn(fn: FunctionNode | undefined): boolean {
@@ -53,11 +48,10 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
 
   const candidate = awaiting(context, call, place);
   if (!candidate) return [];
-  const applicability = weakest(candidate.applicability ?? SAFE, safetyOfAwait(context, place));
   // The top level can await as it is.
-  if (!fn || fn.async) return [{ ...candidate, applicability }];
+  if (!fn || fn.async) return [candidate];
   const change = [inserted(fn.range[0], 'async '), ...candidate.change];
-  return [{ change, messageId: 'makeAsync', applicability }];
+  return [{ change, messageId: 'makeAsync' }];
 }
 
 const isAbort = ({ analysis }: FixContext, call: TSESTree.Node): boolean =>
@@ -88,9 +82,7 @@ function awaiting(
     return { change: [...wait, ...guardFor(context, call)], messageId: 'await' };
   }
   const change = inTurn(sourceCode, call, isVoid ? place.parent : place);
-  return (
-    change && { change, messageId: 'loop', data: { name }, applicability: safetyOfLoop(sourceCode, call) }
-  );
+  return change && { change, messageId: 'loop', data: { name } };
 }
 
 /**

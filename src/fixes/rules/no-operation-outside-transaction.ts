@@ -4,7 +4,6 @@ import { memberName } from '../../support/syntax/static-name.js';
 import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { assigneeOf } from '../../support/syntax/usage.js';
 import { variableNamed, variableOf } from '../../support/syntax/variables.js';
-import { ABORT_DISCARDS_RECORD } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 
@@ -26,12 +25,6 @@ export function insideTransaction({ finding, sourceCode, analysis }: FixContext)
   );
   // The transaction must have the same method, and its variable must be in scope at the send.
   if (!isMethod || variableOf(sourceCode, handle) !== variableNamed(sourceCode, handle.name, node)) return [];
-  return [
-    {
-      change: [replaced(callee.object.range, handle.name)],
-      messageId: 'sendInside',
-      applicability: ABORT_DISCARDS_RECORD,
-      data: { name: handle.name },
-    },
-  ];
+  const change = [replaced(callee.object.range, handle.name)];
+  return [{ change, messageId: 'sendInside', data: { name: handle.name } }];
 }

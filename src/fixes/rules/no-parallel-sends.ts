@@ -3,7 +3,6 @@ import { globalPathOf } from '../../support/syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inTurn } from '../editing/in-turn.js';
 import { awaitingStatement } from '../editing/statements.js';
-import { safetyOfLoop } from '../preconditions/interleaving.js';
 
 /**
  * Rewrites the statement `await Promise.all(...)`, over a `map` or an array of calls, so that it awaits one
@@ -15,5 +14,5 @@ export function sentInTurn({ finding: { node }, sourceCode }: FixContext): Candi
   if (all?.type !== T.CallExpression || globalPathOf(sourceCode, all.callee) !== 'Promise.all') return [];
   const statement = awaitingStatement(all);
   const change = statement && inTurn(sourceCode, list, statement);
-  return change ? [{ change, messageId: 'inTurn', applicability: safetyOfLoop(sourceCode, list) }] : [];
+  return change ? [{ change, messageId: 'inTurn' }] : [];
 }

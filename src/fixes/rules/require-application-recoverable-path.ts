@@ -9,21 +9,13 @@ import { defaultRecovery } from '../repairs/default-recovery.js';
 import { errorToCallback } from '../repairs/error-to-callback.js';
 import { withRecoveryFlag } from '../repairs/recovery-flag.js';
 import { throwBesideResend } from '../repairs/throw-beside-resend.js';
-import { wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { IN_DOUBT, PASSES_WORK_ON, RECONNECTS, weakest } from '../applicability.js';
+import { PASSES_WORK_ON, SAFE } from '../applicability.js';
 import { inserted } from '../editing/change.js';
 import { passesWorkOn } from '../preconditions/handlers.js';
 
 type MessageIds =
-  | 'addAwait'
-  | 'rethrow'
-  | 'removeCatch'
-  | 'makeDefault'
-  | 'recoverByDefault'
-  | 'exitCode'
-  | 'callBack'
-  | WholeHandlerIds;
+  'addAwait' | 'rethrow' | 'removeCatch' | 'makeDefault' | 'recoverByDefault' | 'exitCode' | 'callBack';
 
 /**
  * Runs the handler's recovery for an error that it swallows, or surfaces the error by a throw, a callback or
@@ -46,13 +38,7 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   // The handler has a recovery that these errors miss, so only the fixes that extend it apply.
   if (detail === 'skipped' || detail === 'other-operation') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
-  return [
-    ...wholeHandler(context),
-    ...defaults,
-    ...throwBesideResend(context),
-    ...others,
-    ...addedDefault(context),
-  ];
+  return [...defaults, ...throwBesideResend(context), ...others, ...addedDefault(context)];
 }
 
 /** Awaits the promise that a `try` returns, so that its `catch` gets the error. */
@@ -62,7 +48,7 @@ function withAwait(context: FixContext, call: TSESTree.Node): Candidate<MessageI
     return [];
   }
   // With `await`, the handler runs for these errors for the first time, even those of the begin and commit.
-  const applicability = passesWorkOn(context, handler) ? PASSES_WORK_ON : weakest(RECONNECTS, IN_DOUBT);
+  const applicability = passesWorkOn(context, handler) ? PASSES_WORK_ON : SAFE;
   return [{ change: [inserted(call.range[0], 'await ')], messageId: 'addAwait', applicability }];
 }
 

@@ -4,5 +4,5 @@ import { rethrown } from '../editing/rethrow.js';
 /** Rethrows, so that the record is delivered again. It is not suggested if it uncovers another mistake. */
 export const redelivered = (context: FixContext): Candidate<'rethrow'>[] =>
   rethrown(context, context.finding.node).flatMap(({ messageId, ...candidate }) =>
-    messageId === 'rethrow' ? [{ ...candidate, messageId, followUps: {} }] : [],
+    messageId === 'rethrow' ? [{ ...candidate, messageId }] : [],
   );

@@ -5,9 +5,8 @@ import { exitsOf, type ExitStatement } from '../../support/syntax/exits.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { assigneeOf } from '../../support/syntax/usage.js';
 import { isGlobalName, usesOf } from '../../support/syntax/variables.js';
-import { SAFE, UNKNOWN_CALLERS } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { abortGuardAt, mayLogAbortError } from '../editing/abort-guard.js';
+import { abortGuardAt } from '../editing/abort-guard.js';
 import { abortMethodOf } from '../editing/abort-method.js';
 import { inserted, replaced } from '../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, lineBreakAt, moved } from '../editing/layout.js';
@@ -28,7 +27,7 @@ import {
 import { operationsIn, performs } from '../calls.js';
 import { doesOnly } from '../effects.js';
 
-type MessageIds = 'abortBefore' | 'wrap' | 'beginBefore' | 'beginBeforeThenCommit';
+type MessageIds = 'abortBefore' | 'wrap' | 'beginBefore';
 
 /** Suggestions for a transaction that is left open. */
 export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
@@ -37,7 +36,7 @@ export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
   const owner = enclosingFunction(context.finding.call) ?? context.sourceCode.ast;
   if (context.reported.some(({ kind, node }) => kind === 'floating' && contains(owner, node))) return [];
   const begin = beginningOf(context);
-  if (!begin || wouldSkipRecords(context)) return [];
+  if (!begin) return [];
   const attempt = enclosingTry(begin.statement);
   // If an outer variable has the same name, the `catch` probably aborts that one. Moving the begin would
   // declare the name twice.
@@ -46,15 +45,6 @@ export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
   return movedBegin.length > 0
     ? movedBegin
     : [...abortBeforeExits(context, begin), ...wrappedInTry(context, begin)];
-}
-
-/**
- * Whether a handler goes on to the next begin after an error, with a producer that an abort repairs. That
- * begin fails now. After the abort it would succeed, and a cursor or an offset would pass the failed records.
- */
-function wouldSkipRecords({ finding: { detail, failure, client } }: FixContext): boolean {
-  const isRepairedByAbort = profileOf(client).behaviour.followsKipHandling === true;
-  return detail === 'again' && failure !== undefined && isRepairedByAbort;
 }
 
 /**
@@ -112,8 +102,7 @@ function beginMovedBeforeTry(
   const pieces = moved(sourceCode, range, indentAt(sourceCode, attempt.range[0]));
   const begin = inserted(attempt.range[0], ...pieces, lineBreakAt(sourceCode, attempt));
   const change = [begin, removedWithLine(sourceCode, range)];
-  const followUps = { 'abort-after-commit': 'beginBeforeThenCommit' } as const;
-  return [{ change, rebinds: true, messageId: 'beginBefore', followUps }];
+  return [{ change, rebinds: true, messageId: 'beginBefore', mayUncover: ['abort-after-commit'] }];
 }
 
 /** Inserts an abort before each statement that leaves the block of the transaction while it is open. */
@@ -150,11 +139,7 @@ function abortBeforeExits(
     const guard = isFailure(exit) ? abortGuardAt(context, exit) : '';
     return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
   });
-  // Unless the abort's failure is only logged, it now reaches the callers where the function returned.
-  const endsAsBefore = (exit: ExitStatement): boolean =>
-    mayLogAbortError(context) ? isFailure(exit) : exit.type === T.ThrowStatement;
-  const applicability = exits.every(endsAsBefore) ? SAFE : UNKNOWN_CALLERS;
-  return change.length > 0 ? [{ change, applicability, messageId: 'abortBefore' }] : [];
+  return change.length > 0 ? [{ change, messageId: 'abortBefore' }] : [];
 }
 
 /** Whether an exit throws to a `catch` of its function. The abort belongs there. */

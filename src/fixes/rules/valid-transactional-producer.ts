@@ -6,6 +6,7 @@ import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
 import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
 import { someNode } from '../../support/syntax/walk.js';
 import { NEEDS_RETRIES, SAFE } from '../applicability.js';
+import { definitionOf, type Code } from '../calls.js';
 import type { Candidate, FixContext, Source } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';
@@ -49,26 +50,33 @@ function mayServeNonTransactionalSends(source: Source, node: TSESTree.Node): boo
 }
 
 /** Whether the option at a path, such as `retry.retries`, is known to be absent or at least 1. */
-function isAbsentOrPositive(source: Source, value: TSESTree.Node, [key, ...rest]: string[]): boolean {
-  if (key === undefined) return Number(constantOf(source, value)) >= 1;
-  const object = resolved(source, value);
-  if (object.type !== T.ObjectExpression) return false;
-  if (object.properties.some((property) => property.type !== T.Property || property.computed)) return false;
-  const given = propertyNamed(object, key);
-  return !given || isAbsentOrPositive(source, given.value, rest);
+function isAbsentOrPositive(context: FixContext, value: Code, [key, ...rest]: string[]): boolean {
+  const { source, node } = definitionOf(context, value);
+  if (key === undefined) return Number(constantOf(source, node)) >= 1;
+  if (node.type !== T.ObjectExpression) return false;
+  if (node.properties.some((property) => property.type !== T.Property || property.computed)) return false;
+  const given = propertyNamed(node, key);
+  return !given || isAbsentOrPositive(context, { source, node: given.value }, rest);
 }
 
 /** Whether `new Kafka(…).producer(…)` is known to allow retries. It inherits those of the `Kafka` object. */
-function allowsRetries(source: Source, creation: TSESTree.Node): boolean {
-  const kafka = resolved(source, calledMethod(creation)?.receiver ?? creation);
-  if (creation.type !== T.CallExpression || kafka.type !== T.NewExpression) return false;
-  return [...kafka.arguments, ...creation.arguments].every((options) =>
-    isAbsentOrPositive(source, options, ['retry', 'retries']),
-  );
+function allowsRetries(context: FixContext, creation: TSESTree.Node): boolean {
+  const { sourceCode } = context;
+  const kafka = definitionOf(context, {
+    source: sourceCode,
+    node: calledMethod(creation)?.receiver ?? creation,
+  });
+  if (creation.type !== T.CallExpression || kafka.node.type !== T.NewExpression) return false;
+  const allOptions = [
+    ...kafka.node.arguments.map((node) => ({ source: kafka.source, node })),
+    ...creation.arguments.map((node) => ({ source: sourceCode, node })),
+  ];
+  return allOptions.every((options) => isAbsentOrPositive(context, options, ['retry', 'retries']));
 }
 
 /** Sets a producer option to the value that the client requires for transactions. */
-export function requiredSetting({ finding, sourceCode, target }: FixContext): Candidate<MessageIds>[] {
+export function requiredSetting(context: FixContext): Candidate<MessageIds>[] {
+  const { finding, sourceCode, target } = context;
   const { node, detail, quoted } = finding;
   if (mayServeNonTransactionalSends(sourceCode, node)) return [];
 
@@ -88,7 +96,7 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
   if (detail !== 'setting' || setting === undefined || value === undefined) return [];
   const needsRetries =
     profileOf(finding.client).transactional.idempotenceNeedsRetries && setting.includes('idempotent');
-  const applicability = needsRetries && !allowsRetries(sourceCode, finding.call) ? NEEDS_RETRIES : SAFE;
+  const applicability = needsRetries && !allowsRetries(context, finding.call) ? NEEDS_RETRIES : SAFE;
   const candidate = (change: Candidate<MessageIds>['change']): Candidate<MessageIds>[] => [
     { change, messageId: 'setRequired', data: { setting, value }, applicability },
   ];

@@ -2,9 +2,9 @@
 import type { Analysis } from '../../analysis/result.js';
 import { CHECKS_INVARIANTS } from '../../support/invariant.js';
 import { sideTable } from '../../support/side-table.js';
-import { failureOf, type Applicability } from '../applicability.js';
+import { failureOf, isRefused, SAFE, type Applicability } from '../applicability.js';
 import type { Context, Proposal } from '../candidate.js';
-import type { Option } from '../candidate-tier.js';
+import type { Option } from '../option.js';
 import { verificationWithoutAnalysis, expectedCost, verify, type Verification } from './verify.js';
 
 /**
@@ -20,7 +20,6 @@ const FREE_PARSES = 3;
 interface FileState {
   steps: number;
   suggestionSteps: number;
-  /** A change that several reports offer is verified once. */
   readonly verifications: Map<string, Verification>;
 }
 
@@ -31,18 +30,11 @@ const stateOf = sideTable<Analysis, FileState>(() => ({
 }));
 
 export const isSafe = ({ applicability }: Pick<Verification, 'applicability'>): boolean =>
-  applicability.tier === 'autofix';
-
-/** Whether the command line may apply a fix. */
-export const isAppliedByCli = ({ applicability: { tier } }: Pick<Verification, 'applicability'>): boolean =>
-  tier === 'autofix' || tier === 'unsafe';
+  applicability === SAFE;
 
 /** A text that is equal for proposals that make the same change for the same findings. */
-export const identityOf = ({ change, resolves, recovery, exposed = [] }: Proposal): string =>
-  JSON.stringify([change, recovery, exposed.length, resolves.map(({ kind, node }) => [kind, node.range])]);
-
-export const isVerified = (proposal: Proposal, analysis: Analysis): boolean =>
-  stateOf(analysis).verifications.has(identityOf(proposal));
+const identityOf = ({ change, resolves, recovery }: Proposal): string =>
+  JSON.stringify([change, recovery, resolves.map(({ kind, node }) => [kind, node.range])]);
 
 /**
  * Runs `build`, or `onFailure` if that throws, so that the report is still made, without a fix. In the
@@ -62,7 +54,7 @@ export function catchingFailure<Result>(
 
 /** Verifies some options together. Undefined if the file has too few steps left. */
 export function verificationOf(
-  batch: readonly Option<string>[],
+  batch: readonly Option[],
   analysis: Analysis,
   context: Context,
 ): Verification | undefined {
@@ -70,7 +62,7 @@ export function verificationOf(
   const proposal = {
     change: batch.flatMap(({ change }) => change),
     resolves: batch.flatMap(({ resolves }) => resolves),
-    exposed: batch.flatMap(({ exposed = [] }) => exposed),
+    unretried: batch.flatMap(({ unretried = [] }) => unretried),
     restarted: batch.flatMap(({ restarted = [] }) => restarted),
     recovery: batch.find(({ recovery }) => recovery)?.recovery,
     rebinds: batch.every(({ rebinds }) => rebinds),
@@ -94,8 +86,10 @@ export function verificationOf(
   if (isSuggested) state.suggestionSteps += verification.cost;
 
   // If suggestions pass together, the result counts for each. A failure does not tell which one caused it.
-  const holdsForEach = isSuggested && isAppliedByCli(verification) && verification.newKinds.size === 0;
-  const verified = holdsForEach ? batch : [proposal];
-  for (const part of verified) state.verifications.set(identityOf(part), verification);
+  const holdsForEach =
+    isSuggested && !isRefused(verification.applicability) && verification.newKinds.size === 0;
+  // An objection may concern only one of them, and must not lower the tier of another.
+  const verified = holdsForEach ? batch.filter(({ autofix }) => !autofix || isSafe(verification)) : [];
+  for (const part of [proposal, ...verified]) state.verifications.set(identityOf(part), verification);
   return verification;
 }

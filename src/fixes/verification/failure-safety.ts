@@ -1,29 +1,24 @@
-/* Judges what follows a failure that the unchanged program retries or ignores, once a fix lets it through. */
+/* Judges what becomes of the producer after a failure that the unchanged program retries. */
 import type { Analysis, EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { profileOf } from '../../clients/index.js';
-import { contains } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { alwaysLeaves, exitsOf, isProcessExit } from '../../support/syntax/exits.js';
 import { isCanonicalName } from '../../taxonomy/index.js';
 import {
-  CALLERS_PRODUCER,
-  hasReason,
-  LOSES_RECORD,
   LOSES_RECOVERY,
-  MAY_DROP_RECORDS,
-  MAY_GO_UNREPORTED,
-  MAY_RESUME,
   NEEDS_REVIEW,
+  REUSES_PRODUCER,
   SAFE,
-  STILL_OPEN,
-  UNRESOLVED,
   weakest,
   type Applicability,
 } from '../applicability.js';
 import type { ToOld } from '../editing/change.js';
 import { enclosingStatement, statementsAfter } from '../editing/statements.js';
-import { NEVER_REUSED, outcomesIn, errorOutcomesOf, RECOVERED } from './recovery.js';
+import { NEVER_REUSED, errorOutcomesOf, inCallers } from './recovery.js';
+
+/** This file leaves a broken producer as it is, so the callers in other files decide. */
+const LEFT_TO_CALLERS: Applicability = { ...NEEDS_REVIEW };
 
 /** Whether the second abort of a finding may run and succeed, so that removing it may lose a recovery. */
 export function mayNeedSecondAbort({ kind, client, deadTest, quoted = {} }: Finding): boolean {
@@ -50,8 +45,9 @@ function exitsAfter(abort: TSESTree.Node): boolean {
 
 function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
   if (mayNeedSecondAbort(finding)) return safetyWithoutSecondAbort(finding, outcomes);
-  if (finding.kind === 'resend') return safetyWithoutResend(finding, outcomes);
-  return finding.kind === 'commit-after-failed-send' ? safetyOfReporting(finding, outcomes) : SAFE;
+  const { kind, operation, client } = finding;
+  const breaksProducer = kind === 'resend' && operation === 'send' && breaksOnFailedSend(client);
+  return breaksProducer ? safetyWithoutResend(finding, outcomes) : SAFE;
 }
 
 function safetyWithoutSecondAbort({ kind, call }: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
@@ -63,61 +59,29 @@ function safetyWithoutSecondAbort({ kind, call }: Finding, outcomes: readonly Er
     kind === 'abort-loop' ? fate !== 'replaced' && fate !== 'discarded' : fate === 'kept',
   );
   if (unrecovered.some(({ fate }) => fate === 'exits')) return LOSES_RECOVERY;
-  return unrecovered.length > 0 ? MAY_RESUME : SAFE;
+  return unrecovered.length > 0 ? LEFT_TO_CALLERS : SAFE;
 }
 
-/** The tier by whether other code learns that a send has failed. */
-function safetyOfReporting({ kind }: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
-  if (outcomes.some(({ isSurfaced }) => !isSurfaced)) return MAY_GO_UNREPORTED;
-  // A handler that catches a failure may answer 200, so a response does not prove that it is passed on.
-  return kind === 'resend' && outcomes.some(({ isFailure }) => !isFailure) ? MAY_DROP_RECORDS : SAFE;
-}
-
-function safetyWithoutResend(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
-  const { client, operation } = finding;
-  // If the failure is at most logged and the transaction goes on, the record is lost without the resend.
-  const isIgnored = ({ isSurfaced, isAborted, fate }: ErrorOutcome): boolean =>
-    !isSurfaced && !isAborted && !RECOVERED.includes(fate);
-  if (outcomes.some(isIgnored)) return UNRESOLVED;
-
-  const reporting = safetyOfReporting(finding, outcomes);
-  if (!breaksOnFailedSend(client) || operation !== 'send') {
-    const staysOpen = outcomes.some(({ fate, isAborted }) => fate === 'kept' && !isAborted);
-    return weakest(reporting, staysOpen ? STILL_OPEN : SAFE);
-  }
-
+function safetyWithoutResend({ client }: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
   // With kafkajs and Platformatic, an abort after a failed send leaves wrong sequence numbers, so the
   // producer must not be used again. Closing is not enough with kafkajs, whose producer can be reconnected.
   const { canReconnect } = profileOf(client).behaviour;
   const reusable = outcomes.filter(({ fate }) =>
     fate === 'closed' ? canReconnect : !NEVER_REUSED.includes(fate),
   );
-  if (reusable.some(({ fate }) => fate !== 'returned')) return LOSES_RECORD;
-  return weakest(reporting, reusable.length > 0 || outcomes.length === 0 ? CALLERS_PRODUCER : SAFE);
-}
-
-/** Whether a resend passes its own failure on. The first send must then do so, once the resend is gone. */
-function surfacesSecondFailure({ kind, node, call }: Finding, analysis: Analysis): boolean {
-  const outcomes = kind === 'resend' && !contains(node, call) ? outcomesIn(analysis, node) : [];
-  return outcomes.length > 0 && outcomes.every(({ isSurfaced }) => isSurfaced);
+  if (reusable.some(({ fate }) => fate !== 'returned')) return REUSES_PRODUCER;
+  return reusable.length > 0 || outcomes.length === 0 ? LEFT_TO_CALLERS : SAFE;
 }
 
 /**
  * Like `safetyOfOutcomes`, but if the producer is left to callers in other files, also analyses what they do
  * with it.
  */
-export function safetyOfFailure(
-  finding: Finding,
-  before: Analysis,
-  after: Analysis,
-  toOld: ToOld,
-): Applicability {
+export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld): Applicability {
   // No error has reached a retry behind a dead test, so none goes another way without it.
   if (finding.deadTest) return SAFE;
   const local = safetyOfOutcomes(finding, errorOutcomesOf(finding, after, toOld));
-  if (hasReason(local, MAY_GO_UNREPORTED) && surfacesSecondFailure(finding, before)) return UNRESOLVED;
-  // These reasons concern what becomes of the producer, which a caller may take care of.
-  if (!hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN)) return local;
+  if (local !== REUSES_PRODUCER && local !== LEFT_TO_CALLERS) return local;
 
   const outer = outcomesInCallers(finding, after, toOld);
   return outer ? weakest(NEEDS_REVIEW, safetyOfOutcomes(finding, outer)) : local;
@@ -129,10 +93,10 @@ export function safetyOfFailure(
  */
 function outcomesInCallers(finding: Finding, after: Analysis, toOld: ToOld): ErrorOutcome[] | undefined {
   const local = errorOutcomesOf(finding, after, toOld);
-  const callers = after.callers().flatMap(({ entryPoints }) => entryPoints);
-  const outer = errorOutcomesOf(finding, { entryPoints: callers }, toOld);
+  const callers = inCallers(after);
+  const outer = errorOutcomesOf(finding, callers, toOld);
   const isFollowed = ({ node, outcomes }: EntryPoint): boolean =>
     !outcomes.some((outcome) => local.includes(outcome)) ||
-    callers.some(({ calls }) => !node || calls.has(node));
+    callers.entryPoints.some(({ calls }) => !node || calls.has(node));
   return outer.length > 0 && after.entryPoints.every(isFollowed) ? outer : undefined;
 }

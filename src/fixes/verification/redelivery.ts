@@ -1,31 +1,21 @@
 /*
- * Checks that a fix does not make a consumer lose or duplicate a record. If its callback throws, a consumer
+ * Checks that a fix does not make a consumer duplicate its output. If its callback throws, a consumer
  * delivers the record again, even if the transaction has committed its offset.
  */
 import type { EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
-import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { DOUBLES_RECORD, safeIf, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
 import { isSleep } from '../effects.js';
 import { NEVER_REUSED } from './recovery.js';
 
-/** The code whose failure causes a harmful redelivery, as offsets in the old text. New code has none. */
-interface Redeliveries {
-  /** The record goes to a producer that may drop it as a duplicate. */
-  readonly lost: (number | undefined)[];
-  /**
-   * The output is written twice: the commit has succeeded, or is in doubt and a new producer repeats it. A
-   * restart avoids that only if the transaction included the offsets.
-   */
-  readonly doubled: (number | undefined)[];
-}
-
-const mayLoseRecord = ({ operation, client, fate }: ErrorOutcome): boolean =>
-  operation === 'send' && breaksOnFailedSend(client) && !NEVER_REUSED.includes(fate);
+/**
+ * The code whose failure makes a consumer write its output twice, as offsets in the old text. New code has
+ * none. The commit has succeeded, or is in doubt and a new producer repeats it.
+ */
+type Redeliveries = (number | undefined)[];
 
 /** Whether a failed commit, which may have succeeded, is repeated by a new producer or a new process. */
 function mayDoubleOutput({ operation, fate }: ErrorOutcome, sendsOffsets: boolean): boolean {
@@ -43,36 +33,33 @@ export function redeliveriesOf(
   const sleeps = (code: TSESTree.Node): boolean =>
     isSleep(source, code.type === T.AwaitExpression ? code.argument : code);
 
-  const found: Redeliveries = { lost: [], doubled: [] };
+  const found: Redeliveries = [];
   for (const { node, outcomes, lateFailures, isConsumer } of entryPoints) {
-    const isCallback = isConsumerCallback(source, node);
-    if (!isCallback && !(node && isConsumer)) continue;
+    if (!isConsumerCallback(source, node) && !(node && isConsumer)) continue;
 
     const failures = outcomes.filter(({ isFailure }) => isFailure);
     const sendsOffsets = outcomes.some(({ operation }) => operation === 'sendOffsets');
-    if (isCallback) found.lost.push(...failures.filter(mayLoseRecord).map(offsetOf));
-    found.doubled.push(...failures.filter((failure) => mayDoubleOutput(failure, sendsOffsets)).map(offsetOf));
+    found.push(...failures.filter((failure) => mayDoubleOutput(failure, sendsOffsets)).map(offsetOf));
 
     // Any code that throws after the commit doubles the output too, but a sleep does not throw.
     const throwing = lateFailures.filter((path) => !path.some(sleeps)).flat();
-    found.doubled.push(...throwing.flatMap(({ range }) => toOld(range[0]) ?? []));
+    found.push(...throwing.flatMap(({ range }) => toOld(range[0]) ?? []));
   }
   return found;
 }
 
-export function safetyOfRedeliveries(
+export function doublesOutput(
   resolved: readonly Finding[],
   before: Redeliveries,
   after: Redeliveries,
-): Applicability {
+): boolean {
   // In the unchanged code, the abort after the commit fails and stops a kafkajs consumer. So errors in that
   // `try` caused no redelivery before the fix.
   const blocks = resolved
     .filter(({ kind }) => kind === 'abort-after-commit')
     .flatMap(({ call, handler }) => [enclosingTry(call)?.block ?? call, handler?.parent ?? []].flat());
-  const doubledBefore = before.doubled.filter(
+  const doubledBefore = before.filter(
     (at) => at === undefined || !blocks.some(({ range }) => range[0] <= at && at < range[1]),
   );
-  if (after.doubled.some((at) => !doubledBefore.includes(at))) return DOUBLES_RECORD;
-  return safeIf(after.lost.every((at) => before.lost.includes(at)));
+  return after.some((at) => !doubledBefore.includes(at));
 }

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { kafkajs } from '../client-preludes.js';
 import { offersOf } from '../offered.js';
 import { project } from '../temporary-project.js';
-import { describedMessagesOf } from '../whole-descriptions.js';
+import { messagesOf } from '../lint.js';
 
 const MAIN_RULES = /send-retry|around-abort|recoverable-path/;
 export const mainSummaryOf = (code: string) => offersOf(code, 'app.js', MAIN_RULES)[0]?.summary;
@@ -47,7 +47,7 @@ export async function publish(record) {
 
 /** What the only report of a rule offers: the program after its autofix, or the texts of its suggestions. */
 export function onlyOfferOf(rule: string, code: string): string | string[] {
-  const [report, ...others] = describedMessagesOf(code, 'program.ts').filter(({ ruleId }) =>
+  const [report, ...others] = messagesOf(code, 'program.ts').filter(({ ruleId }) =>
     ruleId?.endsWith(`/${rule}`),
   );
   expect(report).toBeDefined();

@@ -1,34 +1,21 @@
 /* Each kind of harm has a program that must get no offer, and a near twin that gets one. */
 import { expect, it } from 'vitest';
 import { KAFKAJS } from '../fix-preludes.js';
-import { describedMessagesOf } from '../whole-descriptions.js';
+import { messagesOf } from '../lint.js';
 
-/**
- * Every rethrow in a consumer asks to check that no record always fails, and every abort on a kept producer
- * that it is not reused. Every send that moves into a transaction asks about an abort. Those checks tell no
- * twins apart.
- */
-export const ASKS_FOR_CHECK =
-  /[Cc]heck that (?!no record always fails|the producer is not reused|the record need not survive)/;
-
-/**
- * The texts that the reports of a rule offer to write. An editor fix, which asks for a check, is left
- * out.
- */
-export function uncheckedOffersOf(rule: string, code: string): string[] {
-  const reports = describedMessagesOf(code, 'program.ts').filter(({ ruleId }) =>
-    ruleId?.endsWith(`/${rule}`),
-  );
+/** The texts that the reports of a rule offer to write. */
+export function offeredTextsOf(rule: string, code: string): string[] {
+  const reports = messagesOf(code, 'program.ts').filter(({ ruleId }) => ruleId?.endsWith(`/${rule}`));
   expect(reports).not.toEqual([]);
   return reports.flatMap(({ fix, suggestions = [] }) =>
-    fix ? fix.text : suggestions.flatMap((one) => (ASKS_FOR_CHECK.test(one.desc) ? [] : one.fix.text)),
+    fix ? fix.text : suggestions.map((one) => one.fix.text),
   );
 }
 
 export function itWithholds(name: string, rule: string, harmful: string, harmless: string): void {
   it(name, () => {
-    expect(uncheckedOffersOf(rule, `${KAFKAJS}\n${harmful}`)).toEqual([]);
-    expect(uncheckedOffersOf(rule, `${KAFKAJS}\n${harmless}`)).not.toEqual([]);
+    expect(offeredTextsOf(rule, `${KAFKAJS}\n${harmful}`)).toEqual([]);
+    expect(offeredTextsOf(rule, `${KAFKAJS}\n${harmless}`)).not.toEqual([]);
   });
 }
 

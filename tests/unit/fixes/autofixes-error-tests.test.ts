@@ -121,7 +121,7 @@ describe('the branch for fencing', () => {
     expect(report?.suggestions).toMatchObject([
       {
         messageId: 'rethrow',
-        desc: 'Rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+        desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
       },
     ]);
   });
@@ -177,7 +177,7 @@ it('suggests removing a second abort of kafkajs from a handler, where both would
 
   expect(
     offersOf(program('try { await tx.abort(); } catch { await tx.abort(); }'), 'program.js', /around-abort/),
-  ).toEqual([{ summary: 'unsafe: Remove the retry, and abort once.', output: program('await tx.abort();') }]);
+  ).toEqual([{ summary: 'editor: Remove the retry, and abort once.', output: program('await tx.abort();') }]);
 });
 
 it('removes an import that two fixes leave unused, and no other name', () => {
@@ -245,7 +245,7 @@ describe('a resend whose last failure reaches the clean-up', () => {
 
     expect(offersOf(code, 'program.js', /send-retry/)).toEqual([
       {
-        summary: 'unsafe: Remove the retry, and send once. A timeout will now fail the call.',
+        summary: 'editor: Remove the retry, and send once.',
         output: publishing('await tx.send(record);'),
       },
     ]);

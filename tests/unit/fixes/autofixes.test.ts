@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { lint } from '../../harness/lint.js';
-import { EXPORTED_RESEND, offersOf } from '../../harness/offered.js';
+import { SEND_ONCE, offersOf } from '../../harness/offered.js';
 
 const offerOf = (code: string, rule: RegExp, cwd?: string) => offersOf(code, 'app.ts', rule, cwd)[0];
 const tierOf = (code: string, rule: RegExp) => offerOf(code, rule)?.summary.split(':')[0];
@@ -13,7 +13,7 @@ const KAFKAJS = `import { Kafka, type Producer } from 'kafkajs';
 const create = () => new Kafka({ brokers: [] }).producer({ transactionalId: 'a' });`;
 
 describe('removing a branch', () => {
-  const WRAPPER = /^editor: .* no wrapper/;
+  const WRAPPER = /^unsafe: Remove the check/;
 
   it.each([
     ['private producer = create();', /^autofix$/],
@@ -80,8 +80,8 @@ export async function run(tx: Transaction, record) {
 
   it.each([
     [`error.name === 'TransactionAbortableException'`, /^autofix$/],
-    [`error.findBy('apiId', 'TRANSACTION_ABORTABLE')`, /^editor: .* any error code/],
-    [`error.findBy('apiCode', 120)`, /^editor: .* any error code/],
+    [`error.findBy('apiId', 'TRANSACTION_ABORTABLE')`, /^editor: Remove the check/],
+    [`error.findBy('apiCode', 120)`, /^editor: Remove the check/],
     [`error.errors?.[0]?.apiId === 'TRANSACTION_ABORTABLE'`, /^none/],
   ])('allows for any code from Platformatic: %s', (test, summary) => {
     const code = `import { Producer } from '@platformatic/kafka';
@@ -107,10 +107,10 @@ it.each([
     'for (let n = 0; n < 2; n++) { try { await tx.abort(); break; } catch (e) { console.error(e); } }',
     'autofix',
   ],
-  ['await tx.abort().catch(() => tx.abort());', 'unsafe'],
-  ['try { await tx.abort(); } catch (e) { await tx.abort(); }', 'unsafe'],
-  ['try { await tx.abort().catch(() => tx.abort()); } catch (e) { return e.message; }', 'unsafe'],
-  ['for (let n = 0; ; n++) { try { await tx.abort(); break; } catch (e) { if (n > 1) throw e; } }', 'unsafe'],
+  ['await tx.abort().catch(() => tx.abort());', 'editor'],
+  ['try { await tx.abort(); } catch (e) { await tx.abort(); }', 'editor'],
+  ['try { await tx.abort().catch(() => tx.abort()); } catch (e) { return e.message; }', 'editor'],
+  ['for (let n = 0; ; n++) { try { await tx.abort(); break; } catch (e) { if (n > 1) throw e; } }', 'editor'],
 ])('removes a second abort by an autofix only if the function ends as before: %s', (abort, tier) => {
   const code = `${KAFKAJS}
 export async function save(producer: Producer, record) {
@@ -130,6 +130,8 @@ export async function save(producer: Producer, record) {
 describe('removing a resend', () => {
   const program = ({
     top = '',
+    head = 'async function save(producer: Client, job)',
+    tail = '',
     begin = 'await producer.beginTransaction();',
     loop = 'for (let n = 1; ; n++)',
     receiver = 'producer',
@@ -138,10 +140,7 @@ describe('removing a resend', () => {
     isLast = 'n === 3',
     pause = '',
   }) => `${top}
-export class Store {
-  readonly limit = 3;
-  constructor(private readonly logger: Logger) {}
-  async save(producer: Client, job) {
+${head} {
     ${begin}
     try {
       ${loop} {
@@ -153,18 +152,21 @@ export class Store {
           ${pause}
         }
       }
-      await producer.commitTransaction();
+      await producer.commitTransaction(5000); // the argument rules out a restart
     } catch (failure) {
       await producer.close();
       throw failure;
     }
-  }
-}`;
+}${tail}`;
+  const AS_METHOD = {
+    head: 'export class Store { readonly limit = 3; constructor(private readonly logger: Logger) {} async save(producer: Client, job)',
+    tail: '}',
+  };
 
   it.each([
     [{}, true],
     [{ top: 'const MAX = 3;', isLast: 'n >= MAX' }, true],
-    [{ isLast: 'n >= this.limit' }, true],
+    [{ ...AS_METHOD, isLast: 'n >= this.limit' }, false],
     [{ top: 'const DELAYS = [1, 2];', isLast: 'n > DELAYS.length' }, true],
     [{ loop: 'for (let left = 2; ; left--)', isLast: 'left === 0' }, true],
     [{ top: 'const MAX = Infinity;', isLast: 'n >= MAX' }, false],
@@ -173,21 +175,17 @@ export class Store {
     [{ loop: 'for (let left = job.limit; ; left--)', isLast: 'left === 0' }, false],
     [{ begin: 'if (job.isAtomic) await producer.beginTransaction();' }, false],
     [{ begin: 'job.isAtomic && (await producer.beginTransaction());' }, false],
-  ])(
-    'depends only on its callers with constant attempts, in a certain transaction: %j',
-    (parts, isCertain) => {
-      const { summary } = offerOf(program(parts), /send-retry/) ?? {};
+  ])('is automatic only with constant attempts, in a certain transaction: %j', (parts, isCertain) => {
+    const { summary } = offerOf(program(parts), /send-retry/) ?? {};
 
-      expect(summary).toMatch(/^unsafe/);
-      expect(summary === EXPORTED_RESEND).toBe(isCertain);
-    },
-  );
+    expect(summary).toBe(isCertain ? 'autofix' : SEND_ONCE);
+  });
 
   it.each([
-    ['let done = false; for (let n = 1; !done; n++)', 'done = true;', EXPORTED_RESEND],
-    ['let done; for (let n = 1; !done; n++)', 'done = true;', EXPORTED_RESEND],
-    ['for (let n = 0; n <= job.limit; n++)', 'break;', /^unsafe/],
-    ['for (let n = 0; n < job.limit; n++)', 'break;', /^editor: .* a first attempt/],
+    ['let done = false; for (let n = 1; !done; n++)', 'done = true;', 'autofix'],
+    ['let done; for (let n = 1; !done; n++)', 'done = true;', 'autofix'],
+    ['for (let n = 0; n <= job.limit; n++)', 'break;', SEND_ONCE],
+    ['for (let n = 0; n < job.limit; n++)', 'break;', SEND_ONCE],
     ['let done = job.isPreview; for (let n = 1; !done; n++)', 'done = true;', /^none/],
     ['let done = true; for (let n = 1; !done || job.force; n++)', 'done = true; break;', /^none/],
   ])('does not enter a loop that was skipped: %s', (loop, success, summary) => {
@@ -200,7 +198,7 @@ export class Store {
       const { output } =
         offerOf(program({ top: `${directive}\nconst MAX = 3;`, isLast: 'n >= MAX' }), /send-retry/) ?? {};
 
-      expect(output).toContain(`${directive}\nexport class`);
+      expect(output).toContain(`${directive}\nasync function`);
     },
   );
 
@@ -211,7 +209,7 @@ export class Store {
   });
 
   it.each([
-    [false, /^editor: .* is then unused/],
+    [false, SEND_ONCE],
     [true, /^none: .* unused/],
   ])('leaves an injected logger unused unless the tsconfig forbids it: %s', (noUnusedLocals, summary) => {
     const cwd = mkdtempSync(path.join(tmpdir(), 'leftover-'));
@@ -221,9 +219,9 @@ export class Store {
     writeFileSync(path.join(cwd, 'package.json'), '{}');
     writeFileSync(path.join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions: { noUnusedLocals } }));
 
-    expect(offerOf(program({ pause: `this.logger.warn('Retrying');` }), /send-retry/, cwd)?.summary).toMatch(
-      summary,
-    );
+    expect(
+      offerOf(program({ ...AS_METHOD, pause: `this.logger.warn('Retrying');` }), /send-retry/, cwd)?.summary,
+    ).toMatch(summary);
   });
 
   it.each([
@@ -234,14 +232,14 @@ export class Store {
     const code = program({ top, isOther: '!(error instanceof TimeoutException)' });
     const offer = offerOf(code, /send-retry/);
 
-    expect([offer?.summary, offer?.output.split('\nexport')[0]]).toEqual([EXPORTED_RESEND, expected]);
+    expect([offer?.summary, offer?.output.split('\nasync')[0]]).toEqual(['autofix', expected]);
   });
 
   it('removes an empty exception class that has lost its last use', () => {
     const top = 'class TimeoutException extends Error {}';
     const offer = offerOf(program({ top, isOther: '!(error instanceof TimeoutException)' }), /send-retry/);
 
-    expect([offer?.summary, offer?.output.split(' {')[0]]).toEqual([EXPORTED_RESEND, 'export class Store']);
+    expect([offer?.summary, offer?.output.split('(')[0]]).toEqual(['autofix', 'async function save']);
   });
 
   it('removes an unused default import beside a type', () => {
@@ -251,7 +249,7 @@ export class Store {
     });
 
     expect(offerOf(code, /send-retry/)?.output).toMatch(
-      /^import \{ type Client \} from 'node:timers\/promises';\nexport/,
+      /^import \{ type Client \} from 'node:timers\/promises';\nasync/,
     );
   });
 });

@@ -31,7 +31,7 @@ it('keeps a report whose change cannot be built, says why, and fixes the others'
       {
         file: 'a.js',
         rule: FIXABLE_RULE,
-        noFixReason: 'The plugin failed to build a fix (TypeError: injected). Please report this.',
+        noFixReason: 'The plugin failed to build a fix (TypeError: injected), so please report this.',
       },
     ],
   });

@@ -11,38 +11,37 @@ const fixedByESLint = (code: string, settings: object): string =>
   new Linter().verifyAndFix(code, [plugin.configs.strict, { settings: { 'kafka-transactions': settings } }])
     .output;
 
-const ENDLESS_RETRY = `export async function publish(producer, record) {
-  await producer.beginTransaction();
-  for (;;) {
-    try {
-      await producer.send(record);
-      break;
-    } catch (error) {
-      if (error.name !== 'TimeoutException') throw error;
-    }
+const UNORDERED = `import { Kafka } from 'kafkajs';
+export async function publish(record) {
+  const producer = new Kafka({}).producer({ transactionalId: 'orders', idempotent: true });
+  await producer.connect();
+  try {
+    const transaction = await producer.transaction();
+    await transaction.send(record);
+    await transaction.commit();
+  } finally {
+    await producer.disconnect();
   }
-  await producer.commitTransaction();
 }
 `;
 
-const SENT_ONCE = `export async function publish(producer, record) {
-  await producer.beginTransaction();
-  await producer.send(record);
-  await producer.commitTransaction();
-}
-`;
+const ORDERED = UNORDERED.replace('idempotent: true', '$&, maxInFlightRequests: 1');
 
 it('gives eslint --fix an unsafe fix only with the setting', () => {
-  expect(fixedByESLint(ENDLESS_RETRY, {})).toBe(ENDLESS_RETRY);
-  expect(fixedByESLint(ENDLESS_RETRY, { unsafeFixes: false })).toBe(ENDLESS_RETRY);
-  expect(fixedByESLint(ENDLESS_RETRY, SETTINGS)).toBe(SENT_ONCE);
+  expect(fixedByESLint(UNORDERED, {})).toBe(UNORDERED);
+  expect(fixedByESLint(UNORDERED, { unsafeFixes: false })).toBe(UNORDERED);
+  expect(fixedByESLint(UNORDERED, SETTINGS)).toBe(ORDERED);
 });
 
 it("fixes more functions than ESLint's limit of ten passes", () => {
-  const copies = (code: string): string =>
-    Array.from({ length: 12 }, (_, index) => code.replace('publish', `publish${index}`)).join('');
+  const rollBacks = (body: string): string =>
+    Array.from({ length: 12 }, (_, index) => `export async function undo${index}(tx) {${body}}\n`)
+      .map((code) => `/** @param {import('kafkajs').Transaction} tx */\n${code}`)
+      .join('');
+  const abort = 'await tx.abort();';
+  const withDeadBranch = ` try { ${abort} } catch (error) { if (error.type === 'TRANSACTION_ABORTABLE') return; throw error; } `;
 
-  expect(fixedByESLint(copies(ENDLESS_RETRY), SETTINGS)).toBe(copies(SENT_ONCE));
+  expect(fixedByESLint(rollBacks(withDeadBranch), SETTINGS)).toBe(rollBacks(` ${abort} `));
 });
 
 it('leaves an editor fix as a suggestion', () => {
@@ -62,7 +61,7 @@ it('leaves an editor fix as a suggestion', () => {
 });
 
 it('has the effect of --unsafe-fixes in check, which still labels the fix and notes it', async () => {
-  const folder = project({ 'package.json': '{ "private": true }', 'publish.js': ENDLESS_RETRY });
+  const folder = project({ 'package.json': '{ "private": true }', 'publish.js': UNORDERED });
   const settings = ['--settings', JSON.stringify(SETTINGS)];
 
   const { reports } = await checked(folder, ...settings);
@@ -72,5 +71,5 @@ it('has the effect of --unsafe-fixes in check, which still labels the fix and no
     [undefined, 'complete'],
   ]);
   expect(notes.map(({ kind }) => kind)).toEqual(['unsafe-fix']);
-  expect(read(folder, 'publish.js')).toBe(SENT_ONCE);
+  expect(read(folder, 'publish.js')).toBe(ORDERED);
 });

@@ -263,7 +263,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -354,7 +354,7 @@ export function finish(done) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `error.isTxnRequiresAbort`. A broken producer must still be recreated.',
+              desc: 'Abort only if `error.isTxnRequiresAbort`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
               output: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {

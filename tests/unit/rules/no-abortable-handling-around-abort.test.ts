@@ -144,7 +144,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. Check that every caller handles the rejection and still cleans up.',
+              desc: 'Remove the retry, and abort once. Records can be lost or duplicated unless a failed abort leads to a new producer, or in a consumer to an exit.',
             },
           ],
         },
@@ -180,7 +180,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
+              desc: 'Remove the retry, and abort once. Records can be lost or duplicated unless a failed abort leads to a new producer, or in a consumer to an exit.',
             },
           ],
         },
@@ -275,7 +275,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
+              desc: 'Remove the retry, and abort once. Records can be lost or duplicated unless a failed abort leads to a new producer, or in a consumer to an exit.',
             },
           ],
         },
@@ -303,7 +303,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
+              desc: 'Remove the check and its branch. Records can be lost, or a recovery skipped, if your client or a wrapper does raise that error.',
             },
           ],
         },
@@ -374,7 +374,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
+              desc: 'Remove the check and its branch. Records can be lost, or a recovery skipped, if your client or a wrapper does raise that error.',
             },
           ],
         },
@@ -407,7 +407,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. Check that no wrapper around the producer changes its errors.',
+              desc: 'Remove the check and its branch. Records can be lost, or a recovery skipped, if your client or a wrapper does raise that error.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

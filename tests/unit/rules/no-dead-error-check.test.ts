@@ -157,7 +157,7 @@ export const kafka = new Kafka({});
           suggestions: [
             {
               messageId: 'spell',
-              desc: 'Replace with INVALID_PRODUCER_EPOCH. Check that your recovery code suits the errors that now reach it.',
+              desc: 'Replace with INVALID_PRODUCER_EPOCH. Records can be lost or duplicated by the code that then runs, so review it.',
             },
           ],
         },
@@ -300,7 +300,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'table',
-              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that your recovery code suits the errors that now reach it.',
+              desc: 'Use `ErrorCodes`. Records can be lost or duplicated by the code that then runs, so review it.',
             },
           ],
         },
@@ -330,7 +330,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
+              desc: 'Remove the check and the code that only it guards. Records can be lost if you rely on that code, in which case correct the check instead.',
               output: rdkafka(`
 export async function finish() {
   try {
@@ -402,7 +402,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'spell',
-              desc: 'Replace with INVALID_PRODUCER_EPOCH.',
+              desc: 'Replace with INVALID_PRODUCER_EPOCH. Records can be lost or duplicated by the code that then runs, so review it.',
               output: nestjs(`
 const FENCED = new Set(['INVALID_PRODUCER_EPOCH']);
 export class Orders {

@@ -129,8 +129,8 @@ export async function publish(messages) {
 
           suggestions: [
             {
-              messageId: 'waitThenAbort',
-              desc: 'Await the result; you still need to abort the transaction if it fails.',
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -168,7 +168,12 @@ export async function publish(messages) {
           column: 3,
           endLine: 10,
           endColumn: 23,
-          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
         },
       ],
     },
@@ -193,7 +198,12 @@ export async function publish(messages) {
           column: 8,
           endLine: 4,
           endColumn: 52,
-          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
         },
       ],
     },
@@ -286,8 +296,8 @@ export async function publish(batches) {
 
           suggestions: [
             {
-              messageId: 'waitThenAbort',
-              desc: 'Await the result; you still need to abort the transaction if it fails. Check that the loop is over an array, and that no other code changes it meanwhile.',
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
               output: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
@@ -322,8 +332,8 @@ export async function publish(batches) {
           endColumn: 60,
           suggestions: [
             {
-              messageId: 'waitThenAbort',
-              desc: 'Await the result; you still need to abort the transaction if it fails. Check that the loop is over an array, and that no other code changes it meanwhile.',
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
               output: platformatic(`
 export async function publish(batches) {
   const transaction = await producer.beginTransaction();
@@ -359,7 +369,12 @@ export async function publish(batches) {
           column: 3,
           endLine: 3,
           endColumn: 10,
-          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
         },
       ],
     },
@@ -415,7 +430,12 @@ setInterval(async () => {
           column: 7,
           endLine: 10,
           endColumn: 26,
-          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
         },
       ],
     },

@@ -42,7 +42,7 @@ const invalid = (name: string, body: string, suggested?: string) => ({
               {
                 messageId: 'inTurn',
                 desc: suggested.includes('for (')
-                  ? 'Await each send before the next. Check that the loop is over an array, and that no other code changes it meanwhile.'
+                  ? 'Await each send before the next. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.'
                   : 'Await each send before the next.',
                 output: kafkajs(publishing(suggested)),
               },

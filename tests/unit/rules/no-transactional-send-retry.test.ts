@@ -155,7 +155,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+              desc: 'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -197,7 +197,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+              desc: 'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -264,7 +264,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+              desc: 'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -316,7 +316,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call.',
+              desc: 'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
             },
           ],
         },
@@ -345,7 +345,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+              desc: 'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
               output: supervised(
                 platformatic(`
 export async function publish(messages) {
@@ -391,7 +391,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent. You still need to abort the transaction after a failed send.',
+              desc: 'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
             },
           ],
         },

@@ -132,7 +132,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'guard',
-              desc: "Log the abort's error, and go on with the original one.",
+              desc: "Log the abort's error, and go on with the original one. Records can be lost or duplicated if your code then retries with the same producer.",
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -230,7 +230,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'guard',
-              desc: "Log the abort's error, and go on with the original one.",
+              desc: "Log the abort's error, and go on with the original one. Records can be lost or duplicated if your code then retries with the same producer.",
               output: platformatic(`
 const rollBack = async (transaction) => {
   await transaction.abort();
@@ -308,7 +308,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'guard',
-              desc: "Log the abort's error, and go on with the original one.",
+              desc: "Log the abort's error, and go on with the original one. Records can be lost or duplicated if your code then retries with the same producer.",
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

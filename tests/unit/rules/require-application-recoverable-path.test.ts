@@ -146,7 +146,7 @@ export async function publishAll(batches) {
           suggestions: [
             {
               messageId: 'makeDefault',
-              desc: 'Use the branch for application-recoverable errors as the default. Check that your recovery code suits the errors that now reach it. A failed commit may have succeeded, so its records must not be sent again.',
+              desc: 'Use the branch for application-recoverable errors as the default. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -179,7 +179,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -227,7 +227,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -275,7 +275,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
@@ -319,7 +319,7 @@ export function finish(done) {
           suggestions: [
             {
               messageId: 'callBack',
-              desc: 'Pass `error` to the callback. Check that the callback then still cleans up, does not throw, and does not resend after a failed commit. A broken producer must still be recreated.',
+              desc: 'Pass `error` to the callback. Records are duplicated if the callback resends after a failed commit, so check how it handles the error.',
               output: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {
@@ -356,7 +356,7 @@ export async function start() {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
               output: confluent(`
 export async function start() {
   try {
@@ -396,7 +396,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
               output: platformatic(`
 const failures = { count: 0 };
 export async function publish(messages) {
@@ -468,7 +468,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

@@ -121,7 +121,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -161,7 +161,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -201,7 +201,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -241,7 +241,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -281,7 +281,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -323,7 +323,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
@@ -364,7 +364,7 @@ await consumer.run({
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: confluent(`
 const consumer = new KafkaJS.Kafka({}).consumer({ kafkaJS: { groupId: 'orders' } });
 await consumer.run({
@@ -405,7 +405,7 @@ consumer.on('data', (message) => {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: rdkafka(`
 const consumer = new Kafka.KafkaConsumer({ 'group.id': 'orders' });
 consumer.on('data', (message) => {
@@ -472,7 +472,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: nestjs(`
 import { KafkaContext } from '@nestjs/microservices';
 export class Orders {

@@ -100,7 +100,7 @@ const reported = (
       suggestions: [
         {
           messageId: 'rethrow',
-          desc: 'Rethrow `error`. A record that always fails, such as an oversized one, will now stop the consumer. The process must still exit if the producer breaks.',
+          desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
           output: program(fixed).replace(/ +if \(error\..*\n/, ''),
         },
       ],

@@ -144,7 +144,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'wrap',
-              desc: 'Abort the transaction if anything fails before the commit. Check that the producer is not reused after a failed send: once aborted, it can lose its next record. A broken producer must still be recreated.',
+              desc: 'Abort the transaction if anything fails before the commit. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -243,7 +243,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Check that the producer is not reused after a failed send: once aborted, it can lose its next record. A broken producer must still be recreated.',
+              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
               output: platformatic(`
 export async function publish(batches) {
   for (const messages of batches) {
@@ -291,7 +291,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. A broken producer must still be recreated.',
+              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
               output: kafkajs(`
 export async function publish(order) {
   const transaction = await producer.transaction();
@@ -339,7 +339,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
               output: platformatic(`
 export async function publish(order) {
   const transaction = await producer.beginTransaction();
@@ -440,7 +440,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
               output: confluent(`
 export async function publish(order) {
   await producer.transaction();

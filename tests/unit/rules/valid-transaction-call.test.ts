@@ -240,7 +240,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rename',
-              desc: 'Call `commit()` instead.',
+              desc: 'Call `commit()` instead. Records can be lost or duplicated by the code that then runs, so review it.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -364,7 +364,7 @@ export async function forward(consumer, topic, messages) {
           suggestions: [
             {
               messageId: 'rename',
-              desc: 'Call `sendOffsets()` instead. This uncovers another mistake: lint again and correct that too.',
+              desc: 'Call `sendOffsets()` instead. Records can be lost or duplicated by the code that then runs, so review it.',
               output: confluent(`
 export async function forward(consumer, topic, messages) {
   await producer.transaction();

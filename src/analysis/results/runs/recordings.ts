@@ -10,6 +10,7 @@ import type { Value } from '../../domain/values.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Observer } from '../../kafka/events.js';
 import type { Escape } from '../../result.js';
+import { recordAbortedSends } from './aborted-sends.js';
 import { recordEscapes } from './escapes.js';
 import { recordFailures, type Failure } from './failures.js';
 import { lateFailures } from './late-failures.js';
@@ -33,6 +34,7 @@ export interface Recordings {
   readonly failures: Failure[];
   /** The errors after which the operation at a site is tried again. */
   readonly retried: Map<Site, Set<ErrorVariant>>;
+  readonly abortedSends: Set<Site>;
   /** The places in the module that create a producer from settings that are not fully known there. */
   readonly unknownSettings: Map<Location, Site>;
   /** What the module's own calls were resolved to. */
@@ -47,6 +49,7 @@ export const newRecordings = (): Recordings => ({
   fates: [],
   failures: [],
   retried: new Map(),
+  abortedSends: new Set(),
   unknownSettings: new Map(),
   resolutions: new Map(),
 });
@@ -79,5 +82,6 @@ export const startRecorders = (context: CheckContext, recordings: Recordings): O
   recordEscapes(context, recordings.escapes),
   recordLostErrors(context, recordings.escapes),
   recordRetriedErrors(recordings.retried),
+  recordAbortedSends(recordings.abortedSends),
   recordUnknownSettings(context, recordings.unknownSettings),
 ];

@@ -5,6 +5,7 @@
  *   catch (error) { throw error; }
  *   catch (error) { next(error); }
  *   catch { response.status(500).end(); }
+ *   catch { return Response.json(body, { status: 503 }); }
  *   catch { process.exitCode = 1; }       // at the top level of a script
  *
  * So does a handler that rewinds its consumer, or that sends the same records in the next transaction.
@@ -12,13 +13,22 @@
 import type { CheckContext } from '../../checks/check.js';
 import { surfacedAtExit } from '../../checks/queries/exits.js';
 import { REWOUND } from '../../checks/offsets/rewinds.js';
-import { has, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
+import { isHttpErrorStatus } from '../../checks/recovery/fates/unseen-effects.js';
+import {
+  has,
+  Status,
+  STORED,
+  type ErrorOrigin,
+  type ErrorRecord,
+  type Reaction,
+} from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import { libraryNameOf, ownersOf, type Value } from '../../domain/values.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
 import { isProcess } from '../../engine/errors/exit-code.js';
 import type { Exit } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
+import { looksLikeResponseClass } from '../../name-guesses/responses.js';
 import { relationOf } from '../../kafka/errors/error-relations.js';
 
 /** Whether a value that is stored in an object makes the process fail: `process.exitCode = 1`. */
@@ -28,6 +38,21 @@ export const setsExitCode = (target: Value, value: Value): boolean =>
 /** Whether an error has been surfaced by the time that its path begins another transaction. */
 export const isSurfacedAtBegin = (error: ErrorRecord): boolean =>
   has(error, Status.Surfaced | STORED | REWOUND);
+
+function isAnswer({ kind, callee, value }: Reaction): boolean {
+  // `ctx.status = 503`
+  if (kind === 'store') return value?.kind === 'constant' && isHttpErrorStatus(value.value);
+  return kind === 'result' || isArgument(callee);
+}
+
+/** Whether the handler of an error ends its entry point with a `Response`, or an object that says as much. */
+function returnsAnswer({ value, state: { lastReturn } }: Exit, { handler }: ErrorOrigin): boolean {
+  if (!lastReturn || !handler || !isWithin(lastReturn, handler)) return false;
+  const result = value.kind === 'promise' ? value.value : value;
+  return (
+    result.kind === 'object' || ownersOf(result).some((owner) => looksLikeResponseClass(libraryNameOf(owner)))
+  );
+}
 
 export class SurfacedErrors {
   /** The assignments of a failing exit code. */
@@ -61,7 +86,7 @@ export class SurfacedErrors {
       exit.kind !== 'return' ||
       failsScript ||
       has(error, REWOUND) ||
-      origins.every((origin) => this.#leadsToAnswer(origin)) ||
+      origins.every((origin) => this.#leadsToAnswer(origin) || returnsAnswer(exit, origin)) ||
       (surfacedAtExit(this.context.interpreter, exit) & error.bit) !== 0
     );
   }
@@ -75,10 +100,9 @@ export class SurfacedErrors {
     return this.context.fates.effectsOf(origin).some(({ site }) => this.#exitCodes.has(site));
   }
 
-  /** Whether the path returns a status, or calls something that its caller has passed, such as a response. */
+  /** Whether the path returns a status, responds, or calls something that its caller has passed. */
   #leadsToAnswer(origin: ErrorOrigin): boolean {
-    return this.context.fates
-      .effectsOf(origin)
-      .some(({ kind, callee }) => kind === 'result' || (kind === 'call' && isArgument(callee)));
+    const { fates } = this.context;
+    return fates.effectsOf(origin).some(isAnswer) || fates.unseenEffects.responds(origin);
   }
 }

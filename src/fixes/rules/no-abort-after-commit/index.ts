@@ -1,138 +1,167 @@
-import { profileOf } from '../../../clients/index.js';
+/*
+ * The fix for an abort in a handler that also gets the commit's errors. The commit stays where it is. If
+ * the rest of the handler may follow a failed commit, the fix skips the abort:
+ *
+ *   catch (error) { if (tx.isActive()) await tx.abort(); throw error; }
+ *
+ * Otherwise it throws before the abort, because `markAborted()` would be wrong for committed records:
+ *
+ *   catch (error) { if (!tx.isActive()) throw error; await tx.abort(); markAborted(); }
+ */
+import type { Finding } from '../../../analysis/result.js';
 import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
-import {
-  DOUBLES_RECORD,
-  IN_DOUBT,
-  RUNS_RECOVERY,
-  SAFE,
-  weakest,
-  type Applicability,
-} from '../../applicability.js';
-import { clientOf, limited, type Candidate, type FixContext, type Source } from '../../candidate.js';
-import { inserted, removed, type Change } from '../../editing/change.js';
-import { indentAt, isFirstOnLine, layoutOf, moved, trimmed } from '../../editing/layout.js';
-import { namesIn, sharesVariables } from '../../editing/names.js';
+import { alwaysLeaves, exitsOf } from '../../../support/syntax/exits.js';
+import { hasType } from '../../../support/syntax/node-kinds.js';
+import { chainEnd } from '../../../support/syntax/promise-chain.js';
+import { ASSUMES_ABORT, DOUBLES_RECORD, SAFE } from '../../applicability.js';
+import { limited, type Candidate, type FixContext, type Source, type Unnamed } from '../../candidate.js';
+import { guarded } from '../../editing/abort-guard.js';
+import { replaced, type Change } from '../../editing/change.js';
+import { indentAt, isFirstOnLine, moved } from '../../editing/layout.js';
+import { namedErrorOf } from '../../editing/names.js';
 import {
   awaitingStatement,
-  endBefore,
+  conditional,
   endOfLineComments,
-  isRethrow,
-  isUsing,
+  inBlock,
   statementListOf,
-  separatorBefore,
+  prepended,
   statementsAfter,
+  type StatementList,
 } from '../../editing/statements.js';
-import { reaches } from '../../calls.js';
-import { doesOnly, PASSIVE } from '../../effects.js';
+import { mayDo } from '../../effects.js';
+import { isResponse, assumesAbort, statementsAfterAbort } from '../../preconditions/after-abort.js';
 import { hasOtherFailures } from '../../preconditions/failures.js';
-import { alwaysThrows, isUnguarded, safetyOfReaching } from '../../preconditions/handlers.js';
-import { abortIfRequired } from './commit-callback.js';
-import { conditionalAbort } from './conditional-abort.js';
-import { skippableAbortOf, onlyAbortsAndLogs } from './skippable-abort.js';
-import { wholeHandler, type WholeHandlerIds } from './whole-handler.js';
+import { alwaysThrows, caughtNameOf, isUnguarded } from '../../preconditions/handlers.js';
+import { mentionsRollback } from '../../preconditions/prose.js';
+import { skippableAbortOf, type SkippableAbort } from './skippable-abort.js';
 
-type MessageIds = 'moveCommit' | 'checkActive' | 'rethrowEnded' | 'resumeCommit' | WholeHandlerIds;
+/**
+ * Runs the abort only if its condition holds.
+ *
+ * @param edits - Other edits of the handler, such as a guard for the abort.
+ */
+function abortOnlyIf(source: Source, { statement, test }: SkippableAbort, edits: Change = []): Change {
+  const { loc } = statement;
+  // A comment at the end of the line stays with the abort.
+  const range: TSESTree.Range = [statement.range[0], endOfLineComments(source, statement.range[1])];
+  const outer = (statementListOf(statement)?.length === 1 ? statement.parent : statement).parent;
+  // An abort that is alone in an `if` extends that test: `if (tx && tx.isActive()) { await tx.abort(); }`.
+  if (outer?.type === T.IfStatement && !outer.alternate) {
+    const old = outer.test;
+    const needsParentheses =
+      old.type === T.LogicalExpression
+        ? old.operator !== '&&'
+        : hasType(old, [T.ConditionalExpression, T.AssignmentExpression]);
+    return [
+      ...edits,
+      replaced(old.range, ...(needsParentheses ? ['(', old.range, ')'] : [old.range]), ` && ${test}`),
+    ];
+  }
 
-/** The fixes that keep a failed commit from leading to an abort. */
-export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
+  const inside = edits.filter((edit) => range[0] < edit.range[0] && edit.range[1] <= range[1]);
+  const hasOwnLines =
+    range[1] > statement.range[1] ||
+    (isFirstOnLine(source, range[0]) && source.getTokenAfter(statement)?.loc.start.line !== loc.end.line);
+  const block = hasOwnLines
+    ? inBlock(source, range, inside)
+    : ['{ ', ...moved(source, range, indentAt(source, range[0]), inside), ' }'];
+  const pieces = [`if (${test}) `, ...block];
+  // Without braces, an `else` that follows would belong to the new `if`.
+  const edit = replaced(range, ...(statementListOf(statement) ? pieces : ['{ ', ...pieces, ' }']));
+  return [...edits.filter((other) => !inside.includes(other)), edit];
+}
+
+/** The `catch` that gets the commit's error and leads to the abort. */
+function handlerOf({ node, related: commit = node }: Finding): TSESTree.CatchClause | undefined {
+  let handler = enclosingCatch(node);
+  while (handler && !contains(handler.parent.block, commit)) handler = enclosingCatch(handler.parent);
+  return handler;
+}
+
+/** Whether a handler gets only the commit's errors, as in `tx.commit().catch(() => tx.abort())`. */
+function handlesOnlyCommit(finding: Finding, handler: TSESTree.CatchClause | undefined): boolean {
+  const { call, related: commit = call } = finding;
+  return handler
+    ? handler.parent.block.body.every((statement) => statement === awaitingStatement(commit))
+    : contains(chainEnd(commit), finding.node);
+}
+
+/** Whether a statement after the commit can fail, so that a consumer gets the committed record again. */
+function mayRedeliver(context: FixContext): boolean {
   const { call, isInConsumer, related: commit = call } = context.finding;
-  // Only with kafkajs can the commit leave the `try`. Other clients need the abort after a refused commit.
-  const simplest = profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd
-    ? commitAfterTry(context, commit)
-    : abortIfRequired(context, commit);
-
-  // If a statement after the commit fails and the handler rethrows, the consumer gets the record again.
   const attempt = enclosingTry(commit);
-  const later = statementsAfter(commit).filter((statement) => attempt && contains(attempt.block, statement));
-  const isRedelivered =
-    isInConsumer &&
-    attempt?.handler &&
-    alwaysThrows(attempt.handler.body) &&
-    later.some((statement) => hasOtherFailures(context, statement));
-  const changes = [...wholeHandler(context), ...simplest, ...conditionalAbort(context)];
-  return limited(changes, isRedelivered ? DOUBLES_RECORD : safetyForCallers(context, attempt));
-}
-
-/**
- * With this fix, a caller's handler gets the commit's error in place of the failed abort's. If it tests the
- * error, it may then retry a commit that has succeeded.
- */
-function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefined): Applicability {
-  // This concerns only a commit in a `try`, and an awaited abort whose error is not caught.
-  if (!attempt || !isUnguarded(context.finding.node)) return SAFE;
-  const mayRecover = [...context.analysis.errorTests].some(([test, { sources }]) => {
-    const testsErrorOfAttempt = sources.some(({ node }) => contains(attempt, node));
-    // Only a test in a caller counts, and not one that the `try` statement itself runs.
-    if (!testsErrorOfAttempt || reaches(context, attempt, (node) => node === test)) return false;
-    const handler = enclosingCatch(test);
-    return !handler || safetyOfReaching(context, [handler.body]) !== SAFE;
-  });
-  return mayRecover ? weakest(RUNS_RECOVERY, IN_DOUBT) : SAFE;
-}
-
-/** Whether code is one simple statement, perhaps in an `if` or a `try`: `if (tx) { await tx.abort(); }`. */
-function isSingleStatement(node: TSESTree.Statement): boolean {
-  if (node.type === T.IfStatement) return !node.alternate && isSingleStatement(node.consequent);
-  if (node.type === T.TryStatement) return !node.finalizer && isSingleStatement(node.block);
-  return node.type !== T.BlockStatement || (node.body.length === 1 && node.body.every(isSingleStatement));
-}
-
-/**
- * Whether a handler only aborts and rethrows, so that the commit can move out of its `try` without losing any
- * handling.
- */
-function onlyAborts(context: FixContext, { param: error, body }: TSESTree.CatchClause): boolean {
-  const [first, ...rest] = body.body;
-  const { node, offender } = context.finding;
-  // A helper that gets the error may log it.
-  const takesError =
-    node !== offender && error?.type === T.Identifier && namesIn(context.sourceCode, node).has(error.name);
-  return (
-    first !== undefined &&
-    contains(first, node) &&
-    isSingleStatement(first) &&
-    !takesError &&
-    isRethrow(rest, error) &&
-    onlyAbortsAndLogs(context, first)
+  if (!isInConsumer || !attempt?.handler || !alwaysThrows(attempt.handler.body)) return false;
+  return statementsAfter(commit).some(
+    (statement) => contains(attempt.block, statement) && hasOtherFailures(context, statement),
   );
 }
 
-/** Moves the commit, and what follows it, out of a `try` whose `catch` only aborts and rethrows. */
-function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<MessageIds>[] {
-  const statement = awaitingStatement(commit);
-  const attempt = enclosingTry(commit);
-  if (!statement || !attempt?.handler || attempt.finalizer || !statementListOf(attempt)) return [];
-  const { block, handler } = attempt;
-  const index = block.body.indexOf(statement);
-  // A commit that is nested (-1) cannot move, and one that comes first (0) would leave the `try` empty.
-  if (index < 1 || !onlyAborts(context, handler)) return [];
-  // A helper that sends before it commits must stay in the `try`, so that a failed send is still aborted.
-  if (!doesOnly(context, commit, ...PASSIVE, 'abort', 'commit')) return [];
+/** Skips the abort after a commit. The commit's failure stays as visible to the caller as it was. */
+export function conditionalAbort(context: FixContext): Candidate<'checkActive'>[] {
+  const abort = skippableAbortOf(context);
+  const handler = handlerOf(context.finding);
+  // After `tx.commit().catch(() => tx.abort())`, the abort's new condition would never be true.
+  if (!abort || handlesOnlyCommit(context.finding, handler)) return [];
 
-  // The moved statements would leave the scope of what the block declares.
-  const kept = block.body.slice(0, index);
-  if (block.body.some(isUsing) || sharesVariables(context.sourceCode, kept, block.body.slice(index))) {
-    return [];
-  }
-  return [
-    {
-      change: movedAfter(context.sourceCode, attempt, statement),
-      messageId: 'moveCommit',
-      applicability: skippableAbortOf(context)?.applicability ?? SAFE,
-    },
-  ];
+  const edit = editFor(context, abort, handler);
+  const fix = edit && { ...edit, messageId: 'checkActive' as const, data: { test: abort.test } };
+  return limited(fix ? [fix] : [], mayRedeliver(context) ? DOUBLES_RECORD : SAFE);
 }
 
-/** Moves the statements of a `try` block from `first` on, with their comments, to after the `try`. */
-function movedAfter(source: Source, attempt: TSESTree.TryStatement, first: TSESTree.Statement): Change {
-  const { body, range } = attempt.block;
-  const outer = indentAt(source, attempt.range[0]);
-  const start = endOfLineComments(source, source.getTokenBefore(first)?.range[1] ?? first.range[0]);
-  const rest: TSESTree.Range = [start, endBefore(source, range[1] - 1)];
-  const pieces = isFirstOnLine(source, first.range[0])
-    ? moved(source, rest, outer)
-    : [layoutOf(source).newline + outer, trimmed(source, rest)];
-  const separator = separatorBefore(source, body.at(-1) ?? first, source.getTokenAfter(attempt));
-  return [removed(rest), inserted(endOfLineComments(source, attempt.range[1]), ...pieces, separator)];
+/** Chooses between skipping the abort and throwing before it. */
+function editFor(
+  context: FixContext,
+  abort: SkippableAbort,
+  handler?: TSESTree.CatchClause,
+): Unnamed | undefined {
+  const { finding, sourceCode } = context;
+  const change = abortOnlyIf(sourceCode, abort);
+  // After `await tx.abort().catch(log)`, the rest of the handler follows a failed commit already.
+  if (!abort.mayThrow) return { change };
+
+  const rest = [...new Set([abort.statement, finding.node].flatMap(statementsAfterAbort))];
+  // In a callback, `await tx.abort(); log('rolled back');` would now say so of committed records.
+  if (!handler) return { change, applicability: mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : SAFE };
+  if (!canFollowCommit(context, handler, rest)) return rethrowBeforeAbort(context, abort, handler, rest);
+
+  // In `await tx.abort(); throw error;`, a failed abort would still hide `error`, so the fix guards it too.
+  const guard = isUnguarded(finding.node) ? guarded(context, finding.node) : [];
+  return { change: abortOnlyIf(sourceCode, abort, guard) };
+}
+
+/**
+ * Whether the rest of a handler may follow a failed commit. The handler must still report that failure: with
+ * `throw error`, `return false` or an HTTP response. A bare `return` does not.
+ */
+function canFollowCommit(context: FixContext, handler: TSESTree.CatchClause, rest: StatementList): boolean {
+  const { body, parent } = handler;
+  if (alwaysLeaves(body)) {
+    const reportsFailure = exitsOf(body.body).every((exit) => 'argument' in exit && exit.argument !== null);
+    return reportsFailure && !assumesAbort(context, rest);
+  }
+  const responds = rest.some((statement) => isResponse(context.sourceCode, statement, caughtNameOf(handler)));
+  return responds && !assumesAbort(context, [...rest, ...statementsAfter(parent)]);
+}
+
+/** Adds `if (!tx.isActive()) throw error`. The abort threw there, so the same statements run as before. */
+function rethrowBeforeAbort(
+  context: FixContext,
+  { statement, test }: SkippableAbort,
+  handler: TSESTree.CatchClause,
+  rest: StatementList,
+): Unnamed | undefined {
+  const { sourceCode: source } = context;
+  const error = namedErrorOf(source, handler);
+  if (!error || !contains(handler, statement)) return undefined;
+  // `tx?.isActive()` is undefined if the transaction has not begun, and that must not rethrow.
+  const isEnded = test.includes('?.') ? `${test} === false` : `!${test}`;
+  const rethrow = prepended(source, statement, conditional(source, isEnded, `throw ${error.name}`));
+
+  // The rethrow must not skip `res.status(500).end()` or a log.
+  const reportsFailure = (next: TSESTree.Node): boolean =>
+    mayDo(context, next, 'log', 'record') || isResponse(source, next, caughtNameOf(handler));
+  const applicability = rest.some(reportsFailure) ? ASSUMES_ABORT : SAFE;
+  return { change: [...error.binding, ...rethrow], applicability };
 }

@@ -4,10 +4,12 @@
  *
  *   await tx.abort().catch((abortError) => logger.warn(abortError));
  */
+import { profileOf } from '../../../clients/index.js';
+import { oncePer } from '../../../support/memoize.js';
 import { contains, enclosingTry } from '../../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
 import { exitsOf } from '../../../support/syntax/exits.js';
-import { isFunction, isHandler } from '../../../support/syntax/node-kinds.js';
+import { isFunction } from '../../../support/syntax/node-kinds.js';
 import {
   chainEnd,
   discardOf,
@@ -15,47 +17,26 @@ import {
   rejectionHandlerOf,
 } from '../../../support/syntax/promise-chain.js';
 import { lastNameOf } from '../../../support/syntax/static-name.js';
-import { SAFE, SKIPS_ALERT, type Applicability } from '../../applicability.js';
-import { reaches } from '../../calls.js';
-import type { FixContext } from '../../candidate.js';
+import { isCalled } from '../../../support/syntax/usage.js';
+import { nodesIn, someNode } from '../../../support/syntax/walk.js';
+import { directOperationsAt, reaches } from '../../calls.js';
+import type { FixContext, Source } from '../../candidate.js';
 import { awaitingStatement, statementsAfter } from '../../editing/statements.js';
-import { doesOnly, LOG_LEVELS, onlyRecords, PASSIVE } from '../../effects.js';
+import { doesOnly, PASSIVE } from '../../effects.js';
 import { isUnguarded } from '../../preconditions/handlers.js';
-import { abortConditionOf, type AbortCondition } from './abort-condition.js';
 
 /** An abort that can be skipped without skipping anything else. */
 export interface SkippableAbort {
   readonly statement: TSESTree.Statement;
-  readonly condition: AbortCondition;
+  /** The call of `isActive()`, which kafkajs clears when a commit starts. */
+  readonly test: string;
   /** Whether the abort's error propagates, so that the statements after it never follow a failed commit. */
   readonly mayThrow: boolean;
-  /** Not safe if the fix skips an alert, as in `tx.abort().catch(() => abortFailures.inc())`. */
-  readonly applicability: Applicability;
 }
-
-/**
- * Whether code records a metric, as `async function rollBack() { aborts.inc(); await tx.abort(); }` does. One
- * that counts only failures of its own calls, as in `.catch(() => abortFailures.inc())`, is left out.
- */
-const recordsMetric = (context: FixContext, code: TSESTree.Node): boolean =>
-  reaches(context, code, (node, tree) => {
-    const handlesFailure = (outer: TSESTree.Node): boolean =>
-      contains(tree, outer) &&
-      (outer.type === T.CatchClause || rejectionHandlerOf(outer.parent ?? outer) === outer);
-    return (
-      node.type === T.CallExpression &&
-      onlyRecords(context, node) &&
-      !LOG_LEVELS.test(lastNameOf(node.callee) ?? '') &&
-      !context.sourceCode.getAncestors(node).some(handlesFailure)
-    );
-  });
-
-export const onlyAbortsAndLogs = (context: FixContext, code: TSESTree.Node): boolean =>
-  doesOnly(context, code, ...PASSIVE, 'abort') && !recordsMetric(context, code);
 
 /** Whether the abort's own handler only logs. `.catch(() => producer.disconnect())` must still run. */
 function canSkipHandler(context: FixContext, onFailure: TSESTree.Node): boolean {
-  if (!onlyAbortsAndLogs(context, onFailure)) return false;
+  if (!doesOnly(context, onFailure, ...PASSIVE, 'abort')) return false;
   // After `try { await tx.abort(); } catch { return; }`, a skipped abort would pass for a successful one.
   return (
     onFailure.type !== T.CatchClause ||
@@ -70,7 +51,7 @@ function canSkipChain(
   onFailure: TSESTree.Node | undefined,
 ): boolean {
   const isHarmless = (callback: TSESTree.Node): boolean =>
-    isFunction(callback) && onlyAbortsAndLogs(context, callback);
+    isFunction(callback) && doesOnly(context, callback, 'log', 'compute', 'sleep', 'abort');
   for (let next = nextInChain(abort); next; next = nextInChain(next)) {
     if (next !== onFailure?.parent && !next.arguments.every(isHarmless)) return false;
   }
@@ -90,12 +71,37 @@ function statementToSkip(
   return isSkippable ? guard : undefined;
 }
 
+/** Whether a file has a type of its own for transactions, in which `isActive` may be missing. */
+const hidesIsActive = oncePer((source: Source): boolean =>
+  someNode(
+    source.ast,
+    source.visitorKeys,
+    (node) =>
+      (node.type === T.TSMethodSignature || node.type === T.TSPropertySignature) &&
+      lastNameOf(node.key) === 'abort',
+  ),
+);
+
+/** The `tx.isActive()` for `tx.abort()`, if that is false after a failed commit. */
+function activeTestOf(context: FixContext, abort: TSESTree.Node): string | undefined {
+  const { finding, sourceCode } = context;
+  // Confluent's `isActive()` stays true, so the code must show that the client is kafkajs.
+  if (!profileOf(finding.client).behaviour.stuckAfterFailedEnd || hidesIsActive(sourceCode)) return undefined;
+  // A helper in another file has no `isActive()`.
+  if (abort.type !== T.CallExpression || directOperationsAt(context, abort).size === 0) return undefined;
+
+  // The receiver is evaluated twice, so it must not contain a call.
+  const { callee } = abort;
+  if (callee.type !== T.MemberExpression || callee.computed) return undefined;
+  if (nodesIn(sourceCode, callee.object).some(isCalled)) return undefined;
+  return `${sourceCode.text.slice(callee.range[0], callee.property.range[0])}isActive()`;
+}
+
 export function skippableAbortOf(context: FixContext): SkippableAbort | undefined {
   // `related` is the commit. If its place is not known, `call` stands in for it.
-  const { node, offender = node, call, related: commit = call } = context.finding;
-  // `node` may be `rollBack(tx)`, with the abort (`offender`) inside. If that helper also releases a lock, it
-  // must still be called, so only the abort inside it is skipped.
-  const abort = onlyAbortsAndLogs(context, node) ? node : offender;
+  const { node, call, related: commit = call } = context.finding;
+  // `node` may be `rollBack(tx)`, which may also release a lock. So only the abort inside it is skipped.
+  const abort = context.finding.offender ?? node;
   const abortStatement = awaitingStatement(chainEnd(abort)) ?? discardOf(chainEnd(abort));
   if (abortStatement?.type !== T.ExpressionStatement) return undefined;
   const attempt = enclosingTry(abortStatement);
@@ -106,13 +112,10 @@ export function skippableAbortOf(context: FixContext): SkippableAbort | undefine
   if (!canSkipChain(context, abort, onFailure)) return undefined;
 
   const statement = statementToSkip(abortStatement, guard);
-  const condition = abortConditionOf(context, abort);
-  if (!statement || !condition) return undefined;
+  const test = activeTestOf(context, abort);
+  if (!statement || test === undefined) return undefined;
   const mayThrow = onFailure
     ? reaches(context, onFailure, ({ type }) => type === T.ThrowStatement)
-    : isUnguarded(offender) && isUnguarded(node);
-  // `canSkipHandler` lets the metric in `.catch(() => abortFailures.inc())` pass, because it is in a handler.
-  // A search of only the handler's body finds it.
-  const applicability = isHandler(onFailure) && recordsMetric(context, onFailure.body) ? SKIPS_ALERT : SAFE;
-  return { statement, condition, mayThrow, applicability };
+    : isUnguarded(abort) && isUnguarded(node);
+  return { statement, test, mayThrow };
 }

@@ -21,7 +21,7 @@ const swallowing = (
 
 describe('a partial suggestion', () => {
   const DESCRIPTION =
-    'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.';
+    'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.';
 
   it('is shown as one for the editor', async () => {
     const folder = project({ 'a.js': swallowing() });

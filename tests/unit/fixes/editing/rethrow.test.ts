@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { KAFKAJS, supervised } from '../../../harness/fix-preludes.js';
-import { exportedRun, uncheckedOffersOf } from '../../../harness/fixes/withheld.js';
+import { exportedRun, offeredTextsOf } from '../../../harness/fixes/withheld.js';
 
 it('names an error that was called _', () => {
   const code = `${KAFKAJS}\n${supervised(exportedRun('try { await write(m); } catch (_) { console.warn(); }'))}`;
 
-  expect(uncheckedOffersOf('require-application-recoverable-path', code)).toEqual([
+  expect(offeredTextsOf('require-application-recoverable-path', code)).toEqual([
     'error) { console.warn(); throw error; }',
   ]);
 });

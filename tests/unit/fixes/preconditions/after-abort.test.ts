@@ -1,22 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { KAFKAJS, logged, supervised } from '../../../harness/fix-preludes.js';
 import {
-  ASKS_FOR_CHECK,
   exportedRun,
   itWithholds,
   transactionWithHandler,
-  uncheckedOffersOf,
+  offeredTextsOf,
 } from '../../../harness/fixes/withheld.js';
-import { describedMessagesOf } from '../../../harness/whole-descriptions.js';
+import { messagesOf } from '../../../harness/lint.js';
 
 describe('an abort', () => {
   it('is not skipped or guarded before code that announces it', () => {
     const code = `${KAFKAJS}\n${supervised(exportedRun(transactionWithHandler("await tx.abort(); m.state = 'aborted'; throw e;")))}`;
 
-    const [offer] = describedMessagesOf(code, 'program.ts').flatMap(({ suggestions = [] }) => suggestions);
+    const [offer] = messagesOf(code, 'program.ts').flatMap(({ suggestions = [] }) => suggestions);
 
     expect(offer?.fix.text).toBe('if (!tx.isActive()) { throw e; } ');
-    expect(offer?.desc).toMatch(ASKS_FOR_CHECK);
   });
 
   itWithholds(
@@ -28,7 +26,7 @@ describe('an abort', () => {
 
   const retrying = (resend: string): string =>
     exportedRun(
-      `for (let n = 0; n < 3; n++) { ${transactionWithHandler(`${resend} continue;`, 'await tx.send(m);')} await tx.commit(); return; }`,
+      `for (let n = 0; n < 3; n++) { ${transactionWithHandler(`${resend} continue;`, 'await tx.send(m);')} await tx.commit(); return; } throw new Error('Not sent');`,
     ).replace('const tx =', 'const producer = make(); await producer.connect(); const tx =');
   itWithholds(
     'is not added where a resend hides what the next round does',
@@ -40,7 +38,7 @@ describe('an abort', () => {
   it('is skipped on the line that it shares with other statements', () => {
     const code = `${KAFKAJS}\n${logged(exportedRun(`if (!m) return; ${transactionWithHandler('console.warn(e); await tx.abort().catch(console.warn); throw e;')}`))}`;
 
-    expect(uncheckedOffersOf('no-abort-after-commit', code)).toEqual([
+    expect(offeredTextsOf('no-abort-after-commit', code)).toEqual([
       expect.stringContaining('if (tx.isActive()) { await tx.abort().catch(console.warn); }'),
     ]);
   });

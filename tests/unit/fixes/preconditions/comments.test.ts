@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { mainSummaryOf } from '../../../harness/fixes/first-offer.js';
 
-it('points to a comment that stood above a removed test', () => {
+it('leaves a removal to the editor if a comment stood above its test', () => {
   const code = `export async function undo(producer) {
   try {
     await producer.abortTransaction();
@@ -16,7 +16,5 @@ it('points to a comment that stood above a removed test', () => {
   }
 }`;
 
-  expect(mainSummaryOf(code)).toBe(
-    'unsafe: Remove the check and its branch. Check the comment above the removed code.',
-  );
+  expect(mainSummaryOf(code)).toBe('editor: Remove the check and its branch.');
 });

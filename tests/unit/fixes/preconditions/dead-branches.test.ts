@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { project } from '../../../harness/temporary-project.js';
 import { offersOf } from '../../../harness/offered.js';
 
-const SUGGESTED = /^editor: .* Check that no wrapper around the producer changes its errors\.$/;
+const SUGGESTED = /^unsafe: Remove the check and its branch\.$/;
 const PATCH = 'export function withDeadline(producer) { producer.transaction = () => globalThis.begin(); }';
 
 function offerFor(settings: string, setUp: string, other = ''): string | undefined {

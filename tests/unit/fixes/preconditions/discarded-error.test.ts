@@ -4,7 +4,7 @@ import { inTransaction, KAFKAJS } from '../../../harness/fix-preludes.js';
 
 it.each([
   ['console.warn', /^autofix$/],
-  ['library.reportError', /^unsafe: Remove the retry, and abort once\.$/],
+  ['library.reportError', /^editor: Remove the retry, and abort once\.$/],
 ])('removing a second abort whose error goes to %s gives %s', (log, summary) => {
   const code = inTransaction('await tx.send(m);').replace(
     'await undo(tx);',

@@ -80,9 +80,9 @@ export async function rollBack(producer: Producer) {
 it.each([
   ["export * from './errors.js';", '', 'autofix'],
   ["export * from 'messaging';", '', 'autofix'],
-  ["export * from './errors.js';\nregister();", '', 'unsafe'],
-  ["export * from './errors.js';\nimport 'dotenv/config';", '', 'unsafe'],
-  ["export * from './errors.js';", 'register();', 'unsafe'],
+  ["export * from './errors.js';\nregister();", '', 'editor'],
+  ["export * from './errors.js';\nimport 'dotenv/config';", '', 'editor'],
+  ["export * from './errors.js';", 'register();', 'editor'],
 ])('drops an exception class unless its module visibly has effects: %s %s', (client, effect, tier) => {
   const cwd = project({
     'main.ts': ROLL_BACK,
@@ -92,7 +92,7 @@ it.each([
 
   expect(offersOf(ROLL_BACK, path.join(cwd, 'main.ts'), /around-abort/, cwd)).toEqual([
     {
-      summary: tier === 'autofix' ? tier : 'unsafe: Remove the check and its branch.',
+      summary: tier === 'autofix' ? tier : 'editor: Remove the check and its branch.',
       output: `import { Producer } from './client.js';${tier === 'autofix' ? '' : "\nimport './client.js';"}
 export async function rollBack(producer: Producer) {
   await producer.abortTransaction();

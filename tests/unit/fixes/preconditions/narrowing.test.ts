@@ -1,4 +1,4 @@
-/* The command line applies a fix only if the program still compiles, and keeps an intended retry. */
+/* A fix is offered only if the program still compiles, and the command line keeps an intended retry. */
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
@@ -61,6 +61,9 @@ const loop = (assignment: string): string => `for (let count = 0; ; count++) {
       }
     }`;
 
+const NARROWS = 'none: The fix could narrow an inferred type, which can break the build.';
+const summaryOf = (code: string): string | undefined => offersOf(code, 'app.ts', /send-retry/)[0]?.summary;
+
 const NARROWED = [
   ["let how: 'first' | 'retried' = 'first'", "how = 'retried'", "how === 'retried'"],
   ['let how = Attempt.First', 'how = Attempt.Second', 'how === Attempt.Second'],
@@ -69,32 +72,32 @@ const NARROWED = [
 ] as const;
 
 it.each(NARROWED.flatMap((parts) => [resend, loop].map((retry) => [retry.name, ...parts, retry] as const)))(
-  'leaves the removal of a %s to the editor after `%s`',
-  async (_, declaration, assignment, result, retry) => {
+  'does not remove a %s after `%s`',
+  (_, declaration, assignment, result, retry) => {
     const code = program(declaration, retry(assignment), result);
-    const { description, inEditor, applied } = await fixesOf(code);
 
-    expect([code, applied, inEditor].map(compiles)).toEqual([true, true, false]);
-    expect(description).toContain('Check that the code still compiles');
+    expect(compiles(code)).toBe(true);
+    expect(summaryOf(code)).toBe(NARROWS);
   },
 );
 
-it('leaves the removal of an inferred result to the editor', async () => {
+it('does not remove an inferred result', () => {
   const work = `const write = async () => { ${resend('').replace(/}$/, 'return { isRetried: true }; }')} return {}; };
     const outcome = await write();`;
   const code = program('', work, 'outcome.isRetried');
 
-  expect([code, (await fixesOf(code)).applied].map(compiles)).toEqual([true, true]);
+  expect(compiles(code)).toBe(true);
+  expect(summaryOf(code)).toBe(NARROWS);
 });
 
 it.each([
   ["let how = 'first'", "how = 'retried'", "how === 'retried'"],
   ['let isRetried = false', 'isRetried = true', 'isRetried ? 2 : 1'],
 ])('removes a resend after `%s`, whose use compiles without it', async (declaration, assignment, result) => {
-  const { applied } = await fixesOf(program(declaration, resend(assignment), result));
+  const { inEditor } = await fixesOf(program(declaration, resend(assignment), result));
 
-  expect(applied).not.toContain(assignment);
-  expect(compiles(applied)).toBe(true);
+  expect(inEditor).not.toContain(assignment);
+  expect(compiles(inEditor)).toBe(true);
 });
 
 const TIMED_OUT = 'error instanceof KafkaJSRequestTimeoutError';
@@ -117,23 +120,23 @@ export async function settle(producer: Producer, record) {
 
   expect(applied).toBe(code);
   expect(description).toBe(
-    'Remove the check and the code that only it guards. If you need that code, correct the check instead, but never resend after a failed commit.',
+    'Remove the check and the code that only it guards. Records can be lost if you rely on that code, in which case correct the check instead.',
   );
 });
 
 // Only assignments are considered, but the type of `[]` also depends on the calls of `push()`.
-it('knownFalse: an unsafe fix leaves an array without a type', async () => {
+it('knownFalse: a suggestion leaves an array without a type', async () => {
   const code = program('const seen = []', resend('seen.push(error);'), 'seen');
 
-  expect([code, (await fixesOf(code)).applied].map(compiles)).toEqual([true, false]);
+  expect([code, (await fixesOf(code)).inEditor].map(compiles)).toEqual([true, false]);
 });
 
 const tierOf = (code: string, file: string): string | undefined =>
   offersOf(code, file, /send-retry|around-abort/)[0]?.summary.split(':')[0];
 
 it.each([
-  ["return 'retried';", 'app.ts', 'editor'],
-  ["status = 'retried';", 'app.ts', 'editor'],
+  ["return 'retried';", 'app.ts', 'none'],
+  ["status = 'retried';", 'app.ts', 'none'],
   ['', 'app.ts', 'autofix'],
   ["return 'retried';", 'app.js', 'autofix'],
 ])('gives the removal of a branch with `%s` in %s the tier %s', (statement, file, tier) => {

@@ -4,19 +4,18 @@ import { offersOf } from '../../../harness/offered.js';
 import { project } from '../../../harness/temporary-project.js';
 
 it.each([
-  [{ main: 'index.js' }, 'unsafe'],
-  [{ main: 'publish.js' }, 'editor'],
-  [{ exports: './publish.js', private: true }, 'editor'],
+  [{ main: 'index.js' }, 'autofix'],
+  [{ main: 'publish.js' }, 'unsafe'],
+  [{ exports: './publish.js', private: true }, 'unsafe'],
   [{ exports: './publish.js' }, 'editor'],
   [{ types: 'publish.d.ts' }, 'editor'],
   [{ files: ['publish.js'] }, 'editor'],
   [{ main: 'publish.js', publishConfig: { access: 'public' } }, 'editor'],
 ])('counts the users of a package as callers: %j', (manifest, tier) => {
-  // The commit's argument rules out a restart, so that the fix removes the resend.
   const code = `export async function publish(producer, record) {
   await producer.beginTransaction();
   try { await producer.send(record); } catch (error) { if (error.name !== 'TimeoutException') throw error; await producer.send(record); }
-  await producer.commitTransaction(5000);
+  await producer.commitTransaction();
 }`;
   const cwd = project({ 'package.json': JSON.stringify(manifest), 'publish.js': code });
 

@@ -5,8 +5,8 @@ import { storingWithLoop } from '../../../harness/programs/java-api.js';
 
 it.each([
   ['Not stored', /^autofix$/],
-  ['Not stored after two attempts', /^unsafe: .*still mention a retry/],
-])('points to a log line of the outer handler that mentions the retry: %s', (line, summary) => {
+  ['Not stored after two attempts', /^editor: Remove the retry/],
+])('is no autofix if a log line of the outer handler mentions the retry: %s', (line, summary) => {
   const retry = `await producer.send(record).catch((error) => {
       if (error.name !== 'TimeoutException') throw error;
       return producer.send(record);

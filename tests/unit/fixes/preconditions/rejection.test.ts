@@ -1,18 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { CONFLUENT, consumed, CONSUMER, WRITE } from '../../../harness/fix-preludes.js';
-import { describedMessagesOf } from '../../../harness/whole-descriptions.js';
+import { messagesOf } from '../../../harness/lint.js';
 
 /** What the only report of a program offers. */
-function offerIn(code: string): 'autofix' | 'suggestion' | 'editor' | 'nothing' {
-  const messages = describedMessagesOf(`${CONFLUENT}\n${WRITE}\n${code}`, 'program.ts', 'recommended').filter(
+function offerIn(code: string): 'autofix' | 'suggestion' | 'nothing' {
+  const messages = messagesOf(`${CONFLUENT}\n${WRITE}\n${code}`, 'program.ts', 'recommended').filter(
     ({ severity }) => severity === 2,
   );
   expect(messages).toHaveLength(1);
   const { fix, suggestions: [first] = [] } = messages[0] ?? {};
   if (fix || !first) return fix ? 'autofix' : 'nothing';
-  return first.desc.includes('Check that every caller handles the rejection and still cleans up.')
-    ? 'editor'
-    : 'suggestion';
+  return 'suggestion';
 }
 
 const SWALLOWS = '(m) { try { await write(m); } catch (e) { console.error(e); } }';
@@ -52,8 +50,8 @@ describe('a swallowed error is rethrown', () => {
     'module.exports = place;',
     'export async function run(m) { await place(m); }',
     `${CONSUMER}.run({ eachMessage: place }); export { place };`,
-  ])('by an editor fix when a caller is unknown: %s', (use) => {
-    expect(offerIn(program(use))).toBe('editor');
+  ])('by a suggestion when a caller is unknown: %s', (use) => {
+    expect(offerIn(program(use))).toBe('suggestion');
   });
 
   it('by a suggestion when the rejection ends a script', () => {
@@ -62,12 +60,12 @@ describe('a swallowed error is rethrown', () => {
     );
   });
 
-  it('by an editor fix even when unknown callers get such errors of the same operations already', () => {
+  it('by a suggestion when unknown callers get such errors of the same operations already', () => {
     const code = `export async function place${SWALLOWS}`;
 
     expect(
       offerIn(code.replace('console.error(e);', 'if (e.code === ErrorCodes.ERR__FENCED) throw e; $&')),
-    ).toBe('editor');
+    ).toBe('suggestion');
   });
 
   const RETHROWS =
@@ -103,16 +101,13 @@ describe('a swallowed error is rethrown', () => {
     expect(offerIn(program(use))).toBe('nothing');
   });
 
-  it.each([
-    ['private', 'suggestion'],
-    ['public', 'editor'],
-  ])('in a %s method by: %s', (modifier, offer) => {
+  it.each(['private', 'public'])('by a suggestion in a %s method', (modifier) => {
     const code = `export class Orders {
       start() { return ${CONSUMER}.run({ eachMessage: this.place.bind(this) }); }
       ${modifier} async place${SWALLOWS}
     }`;
 
-    expect(offerIn(code)).toBe(offer);
+    expect(offerIn(code)).toBe('suggestion');
   });
 });
 

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { EXPORTED_RESEND, offersOf } from '../../../harness/offered.js';
+import { SEND_ONCE, offersOf } from '../../../harness/offered.js';
 import { resendingPublisher } from '../../../harness/programs/java-api.js';
 import { project } from '../../../harness/temporary-project.js';
 
@@ -23,9 +23,7 @@ it.each<[string, Record<string, string>]>([
     { 'job/package.json': '{ "dependencies": { "shop": "file:.." } }', 'job/main.js': "import 'shop';" },
   ],
 ])('leaves a resend to the editor if %s may load its file', (_, files) => {
-  expect(summaryBeside(files)).toBe(
-    'editor: Remove the retry, and send once. A timeout will now fail the call. Check how the callers in other files handle a failure, whose error or result may now differ.',
-  );
+  expect(summaryBeside(files)).toBe('editor: Remove the retry, and send once.');
 });
 
 it.each<[string, Record<string, string>]>([
@@ -38,5 +36,5 @@ it.each<[string, Record<string, string>]>([
     { 'job/package.json': '{}', 'job/main.js': "import './bus.js';", 'job/bus.js': '' },
   ],
 ])('finds no importer in %s', (_, files) => {
-  expect(summaryBeside(files)).toBe(EXPORTED_RESEND);
+  expect(summaryBeside(files)).toBe(SEND_ONCE);
 });

@@ -16,8 +16,7 @@ describe('the only branch of a handler', () => {
     `await ${ABORT}.catch((error) => (${TEST} ? ${ABORT} : undefined));`,
   ])('goes together with the handler, by a suggestion: %s', (body) => {
     expect(firstOfferOf(program(body), /around-abort/)).toEqual({
-      summary:
-        'editor: Remove the handler so that the error propagates. Check that every caller handles the rejection and still cleans up.',
+      summary: 'editor: Remove the handler so that the error propagates.',
       output: program(`await ${ABORT};`),
     });
   });
@@ -38,7 +37,7 @@ export const save = (record) => write(record);`;
     const resend = "catch (error) { if (error.type === 'REQUEST_TIMED_OUT') await tx.send(record); }";
 
     expect(firstOfferOf(sending(`try { await tx.send(record); } ${resend}`), /send-retry/)).toEqual({
-      summary: 'unsafe: Remove the handler so that the error propagates.',
+      summary: 'editor: Remove the handler so that the error propagates.',
       output: sending('await tx.send(record);'),
     });
   });
@@ -49,8 +48,7 @@ export const save = (record) => write(record);`;
     const code = program(body(`(error) { if (${TEST}) await ${ABORT}; }`));
 
     expect(firstOfferOf(code, /around-abort/)).toEqual({
-      summary:
-        'editor: Remove the check and its branch. The handler is then empty: check that every error can be ignored here.',
+      summary: 'editor: Remove the check and its branch.',
       output: program(body('{ }')),
     });
   });

@@ -35,7 +35,7 @@ export const save = (record, isPreview) => attempt(record, isPreview).catch(() =
     expect(firstOfferOf(code, /around-abort/)?.summary).toBe('autofix');
   });
 
-  it('is removed only by an editor fix if unknown code may send before the deliberate abort', () => {
+  it('is removed only by an unsafe fix if unknown code may send before the deliberate abort', () => {
     const code = `export async function rehearse(producer, work) {
       await producer.beginTransaction();
       try {
@@ -47,9 +47,7 @@ export const save = (record, isPreview) => attempt(record, isPreview).catch(() =
       }
     }`;
 
-    expect(firstOfferOf(code, /around-abort/)?.summary).toBe(
-      'editor: Remove the check and its branch. The handler also gets the errors of other calls: check that none of them needs this branch.',
-    );
+    expect(firstOfferOf(code, /around-abort/)?.summary).toBe('unsafe: Remove the check and its branch.');
   });
 
   it('is not removed by an autofix together with a resend, if nothing else aborts', () => {
@@ -58,6 +56,6 @@ export const save = (record, isPreview) => attempt(record, isPreview).catch(() =
       'try { await tx.send(record); } catch (second) { await tx.abort(); throw second; } await tx.commit();',
     );
 
-    expect(firstOfferOf(code, /send-retry/)?.summary).toBe('unsafe: Remove the check and its branch.');
+    expect(firstOfferOf(code, /send-retry/)?.summary).toBe('editor: Remove the check and its branch.');
   });
 });

@@ -20,8 +20,7 @@ export async function save(record) {
 }`;
 
   expect(firstOfferOf(program(''), /recoverable-path/)).toEqual({
-    summary:
-      'editor: Use the branch for application-recoverable errors as the default. Check that what the default branch logs or records is still true. Check that every caller handles the rejection and still cleans up.',
+    summary: 'editor: Use the branch for application-recoverable errors as the default.',
     output: program(`\n      ${RECOVERY}`),
   });
 });

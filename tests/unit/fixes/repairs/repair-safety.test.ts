@@ -1,9 +1,7 @@
-import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { firstOfferOf } from '../../../harness/fixes/first-offer.js';
 import { offersOf } from '../../../harness/offered.js';
 import { REPLACEABLE_CONFLUENT } from '../../../harness/programs/librdkafka.js';
-import { project } from '../../../harness/temporary-project.js';
 
 const HEAD = `import Kafka from 'node-rdkafka';
 const producer = new Kafka.Producer({ 'transactional.id': 'a' });`;
@@ -13,28 +11,7 @@ it.each(['', 'producer.poll();'])('leaves a retry that a full queue reaches to t
   const code = `${HEAD}\nexport function write(value) { try { ${send} } catch (error) { ${drain} ${send} } }
 export const end = (done) => producer.commitTransaction(done);`;
 
-  expect(offersOf(code, 'app.js', /send-retry/)[0]?.summary).toBe(
-    'editor: Remove the retry, and send once. A timeout will now fail the call. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`). You still need to abort the transaction after a failed send.',
-  );
-});
-
-it.each([
-  ['{ "kafkajs": "2" }', /send once\. A timeout will now fail the call\.$/],
-  ['{}', /If the client is Confluent's, check .* full local queue/],
-])('mentions a full queue only if the client may have one: %s', (dependencies, summary) => {
-  const code = `
-export async function publish(producer, messages) {
-  const tx = await producer.transaction();
-  try {
-    try { await tx.send({ topic: 'orders', messages }); } catch { await tx.send({ topic: 'orders', messages }); }
-    await tx.commit();
-  } catch {
-    process.exit(1);
-  }
-}`;
-  const cwd = project({ 'package.json': `{ "dependencies": ${dependencies} }`, 'publish.js': code });
-
-  expect(offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd)[0]?.summary).toMatch(summary);
+  expect(offersOf(code, 'app.js', /send-retry/)[0]?.summary).toBe('editor: Remove the retry, and send once.');
 });
 
 describe('the removal of a retry', () => {
@@ -59,15 +36,7 @@ export async function save(record, offsets) {
     ['the errors of sendOffsets too', `${SEND} await tx.sendOffsets(offsets);`, 'n > 2'],
   ])('is an editor fix if it gets %s, and so a full queue', (_, attempt, rethrows) => {
     expect(firstOfferOf(program(attempt, rethrows), /send-retry/)?.summary).toBe(
-      'editor: Remove the retry, and send once. A timeout will now fail the call. Check that you do not need the retry to wait for a full local queue (`ERR__QUEUE_FULL`).',
-    );
-  });
-
-  it('is an unsafe fix if the handler rethrows a full queue', () => {
-    const code = program(SEND, 'n > 2 || error.code === KafkaJS.ErrorCodes.ERR__QUEUE_FULL');
-
-    expect(firstOfferOf(code, /send-retry/)?.summary).toBe(
-      'unsafe: Remove the retry, and send once. A timeout will now fail the call.',
+      'editor: Remove the retry, and send once.',
     );
   });
 });

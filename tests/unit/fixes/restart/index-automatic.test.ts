@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { invoked } from '../../../harness/invoked.js';
 import { project } from '../../../harness/temporary-project.js';
-import { EXPORTED_RESEND, offersOf, RESTARTS } from '../../../harness/offered.js';
+import { SEND_ONCE, offersOf, EDITOR_RESTART, UNSAFE_RESTART } from '../../../harness/offered.js';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -58,7 +58,7 @@ describe('a producer that its file creates', () => {
       'const settings = {}; settings.onReady = (self) => (globalThis.shared = self);',
     ],
   ])('gets an unsafe fix if another file imports the function: %s', (value, head) => {
-    expect(offerFor(created(value, head), { ...IMPORTER, 'kafka.js': '' })).toBe(RESTARTS.otherFile);
+    expect(offerFor(created(value, head), { ...IMPORTER, 'kafka.js': '' })).toBe(UNSAFE_RESTART);
   });
 
   it.each([
@@ -69,7 +69,7 @@ describe('a producer that its file creates', () => {
     ['a global', 'new Producer()', ''],
     ['a cache', `(globalThis.shared ??= ${NEW})`, ''],
   ])('may be shared if it comes from %s', (_name, value, head) => {
-    expect(offerFor(created(value, head), { ...IMPORTER, 'kafka.js': '' })).toBe(RESTARTS.shared);
+    expect(offerFor(created(value, head), { ...IMPORTER, 'kafka.js': '' })).toBe(EDITOR_RESTART);
   });
 
   it.each([
@@ -84,7 +84,7 @@ describe('a producer that its file creates', () => {
       'node_modules/java-kafka/index.js': factory,
     };
 
-    expect(offerFor(created('createProducer()'), { ...IMPORTER, ...installed })).toBe(RESTARTS.otherFile);
+    expect(offerFor(created('createProducer()'), { ...IMPORTER, ...installed })).toBe(UNSAFE_RESTART);
   });
 
   it.each([
@@ -94,7 +94,7 @@ describe('a producer that its file creates', () => {
     ["import { state } from 'java-kafka'; state.failNext('send'); console.log(state.sent);", ''],
     ['', 'export const route = (request, response) => response.send();'],
   ])('gets an unsafe fix whatever other files do with its package: %s %s', (a, b) => {
-    expect(offerFor(KEPT, { ...IMPORTER, 'a.js': a, 'b.js': b })).toBe(RESTARTS.otherFile);
+    expect(offerFor(KEPT, { ...IMPORTER, 'a.js': a, 'b.js': b })).toBe(UNSAFE_RESTART);
   });
 
   it("may be shared if its package is the project's own", () => {
@@ -104,7 +104,7 @@ describe('a producer that its file creates', () => {
       'bus/index.js': "export * from '@acme/kafka';",
     };
 
-    expect(offerFor(KEPT, { ...IMPORTER, ...files })).toBe(RESTARTS.shared);
+    expect(offerFor(KEPT, { ...IMPORTER, ...files })).toBe(EDITOR_RESTART);
   });
 
   it.each([
@@ -123,31 +123,31 @@ describe('a producer that its file creates', () => {
     'function keep(...all) { globalThis.shared = all[0]; } keep(producer);',
     "import { register } from 'kafka-logger'; export const wire = () => register(() => producer);",
   ])('may be shared after `%s`', (escape) => {
-    expect(offerFor(`${KEPT}\n${escape}`)).toBe(RESTARTS.shared);
+    expect(offerFor(`${KEPT}\n${escape}`)).toBe(EDITOR_RESTART);
   });
 
   it('is restarted automatically in an unused function, unless a framework may call that', () => {
     expect(offerFor(KEPT.replace('export ', ''), {})).toBe('autofix');
-    expect(offerFor(KEPT.replace('publish', 'POST'), {})).toBe(RESTARTS.handler);
+    expect(offerFor(KEPT.replace('publish', 'POST'), {})).toBe(UNSAFE_RESTART);
   });
 
   it('may be shared if it is declared as an export', () => {
-    expect(offerFor(KEPT.replace('const producer', 'export const producer'))).toBe(RESTARTS.shared);
+    expect(offerFor(KEPT.replace('const producer', 'export const producer'))).toBe(EDITOR_RESTART);
   });
 
   it.each([
-    ['this.#producer', `#producer = ${NEW};`, RESTARTS.otherFile],
-    ['this.#producer', `#producer; constructor() { this.#producer = ${NEW}; }`, RESTARTS.otherFile],
-    ['this.#producer', '#producer; constructor(given) { this.#producer = given; }', RESTARTS.shared],
+    ['this.#producer', `#producer = ${NEW};`, UNSAFE_RESTART],
+    ['this.#producer', `#producer; constructor() { this.#producer = ${NEW}; }`, UNSAFE_RESTART],
+    ['this.#producer', '#producer; constructor(given) { this.#producer = given; }', EDITOR_RESTART],
     [
       'this.#producer',
       `#producer; constructor() { globalThis.shared = this.#producer = ${NEW}; }`,
-      RESTARTS.shared,
+      EDITOR_RESTART,
     ],
-    ['this.#producer', `#producer = ${NEW}; get client() { return this.#producer; }`, RESTARTS.shared],
-    ['this.producer', `producer = ${NEW};`, RESTARTS.shared],
-    ['this.producer', `private readonly producer = ${NEW};`, RESTARTS.otherFile],
-    ['this.producer', 'constructor(private producer) {}', RESTARTS.shared],
+    ['this.#producer', `#producer = ${NEW}; get client() { return this.#producer; }`, EDITOR_RESTART],
+    ['this.producer', `producer = ${NEW};`, EDITOR_RESTART],
+    ['this.producer', `private readonly producer = ${NEW};`, UNSAFE_RESTART],
+    ['this.producer', 'constructor(private producer) {}', EDITOR_RESTART],
   ])('is kept only by a private field: %s with `%s`', (field, members, offer) => {
     expect(
       offerFor(`${IMPORT} export class Bus { ${members} async publish(value) { ${retry(field)} } }`),
@@ -159,8 +159,8 @@ describe('a producer that its file creates', () => {
       async function write(producer, record) { ${retry('producer', 'record')} }
       export const publish = (value) => write(orders, { topic: 'orders', value });`;
 
-    expect(offerFor(code)).toBe(RESTARTS.called);
-    expect(offerFor(`${code} export { write };`)).toBe(RESTARTS.shared);
+    expect(offerFor(code)).toBe(UNSAFE_RESTART);
+    expect(offerFor(`${code} export { write };`)).toBe(EDITOR_RESTART);
   });
 });
 
@@ -184,7 +184,7 @@ describe("the file's other calls on the producer", () => {
     `${BEGIN} setTimeout(() => ${SEND}, 1000); ${COMMIT}`,
     `producer.beginTransaction(); await ${SEND}; ${COMMIT}`,
   ])('leave an unsafe fix: `%s`', (body) => {
-    expect(offerFor(audit(body))).toBe(RESTARTS.otherFile);
+    expect(offerFor(audit(body))).toBe(UNSAFE_RESTART);
   });
 
   it.each(['', 'export { tryAbort };', 'export const rollBack = () => tryAbort();'])(
@@ -193,7 +193,7 @@ describe("the file's other calls on the producer", () => {
       const code = `${audit(`${BEGIN} await tryAbort();`)}
         async function tryAbort() { await producer.abortTransaction().catch(() => producer.close()); }`;
 
-      expect(offerFor(`${code} ${rest}`)).toBe(RESTARTS.otherFile);
+      expect(offerFor(`${code} ${rest}`)).toBe(UNSAFE_RESTART);
     },
   );
 });
@@ -202,16 +202,16 @@ describe('a producer that is a parameter', () => {
   it('is restarted automatically if no other file may load this one', () => {
     expect(offerFor(GIVEN, NO_DEPENDENCIES)).toBe('autofix');
     expect(offerFor(GIVEN.replace('function publish', 'function send'), NO_DEPENDENCIES)).toBe('autofix');
-    expect(offerFor(GIVEN, IMPORTER)).toBe(RESTARTS.shared);
-    expect(offerFor(GIVEN, { 'load.js': 'await import(process.argv[2]);' })).toBe(RESTARTS.shared);
-    expect(offerFor(GIVEN, { 'package.json': '{ "exports": "./publish.js" }' })).toBe(RESTARTS.shared);
+    expect(offerFor(GIVEN, IMPORTER)).toBe(EDITOR_RESTART);
+    expect(offerFor(GIVEN, { 'load.js': 'await import(process.argv[2]);' })).toBe(EDITOR_RESTART);
+    expect(offerFor(GIVEN, { 'package.json': '{ "exports": "./publish.js" }' })).toBe(EDITOR_RESTART);
   });
 
   it.each<Files>([
     { 'main.js': "const { publish } = require('@lib/publish');" },
     { 'main.js': "require('auto-load')('lib').orders.publish(producer, record);" },
   ])('may come from a file whose import is not resolved: %o', (files) => {
-    expect(offerFor(GIVEN, files)).toBe(RESTARTS.shared);
+    expect(offerFor(GIVEN, files)).toBe(EDITOR_RESTART);
   });
 
   it.each([
@@ -223,7 +223,7 @@ describe('a producer that is a parameter', () => {
     'export default defineEventHandler(() => publish(producer, record));',
     "const { orders } = await loadModules('*.js'); await orders.publish(producer, record);",
   ])("may come from a file that has only the function's name: %s", (main) => {
-    expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, 'main.js': main })).toBe(RESTARTS.otherFile);
+    expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, 'main.js': main })).toBe(UNSAFE_RESTART);
   });
 
   it.each([
@@ -234,7 +234,7 @@ describe('a producer that is a parameter', () => {
     const code = `${GIVEN.replace('export ', '')} ${line}`;
 
     expect(offerFor(code, { ...NO_DEPENDENCIES, 'eslint.config.mjs': '' })).toBe('autofix');
-    expect(offerFor(code, { ...NO_DEPENDENCIES, 'main.js': '' })).toBe(RESTARTS.otherFile);
+    expect(offerFor(code, { ...NO_DEPENDENCIES, 'main.js': '' })).toBe(UNSAFE_RESTART);
   });
 
   it.each<Files>([
@@ -242,12 +242,12 @@ describe('a producer that is a parameter', () => {
     { 'e2e/load.test.js': "import { publish } from '../publish.js';" },
     { '.gitignore': 'scratch.js', 'scratch.js': "import { publish } from './publish.js';" },
   ])('may come from a file that neither imports nor names it, or that is not searched: %o', (files) => {
-    expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, ...files })).toBe(RESTARTS.otherFile);
+    expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, ...files })).toBe(UNSAFE_RESTART);
   });
 
   it.each([
-    [{ dependencies: { 'java-kafka': '1.0.0', 'job-runtime': '1.0.0' } }, RESTARTS.otherFile],
-    [{ dependencies: { 'job-runtime': '1.0.0' } }, RESTARTS.otherFile],
+    [{ dependencies: { 'java-kafka': '1.0.0', 'job-runtime': '1.0.0' } }, UNSAFE_RESTART],
+    [{ dependencies: { 'job-runtime': '1.0.0' } }, UNSAFE_RESTART],
     [{ dependencies: { eslint: '9.0.0', 'eslint-plugin-kafka-transactions': '1.5.0' } }, 'autofix'],
     [{ devDependencies: { prettier: '3.0.0' } }, 'autofix'],
   ])('may come from a run-time dependency that loads the file: %o', (manifest, offer) => {
@@ -267,28 +267,28 @@ describe('a producer that is a parameter', () => {
       async publish(value) { ${retry('this.#producer')} }
     }`;
 
-    expect(offerFor(code, {})).toBe(RESTARTS.shared);
+    expect(offerFor(code, {})).toBe(EDITOR_RESTART);
   });
 
   it('may come from its own file through an import', () => {
     expect(
       offerFor(`import * as commands from './publish.js'; ${GIVEN} run(commands);`, NO_DEPENDENCIES),
-    ).toBe(RESTARTS.otherFile);
+    ).toBe(UNSAFE_RESTART);
   });
 
   it.each<[Files, string]>([
     [{ 'package.json': '{ "main": "index.js" }' }, 'autofix'],
-    [{ 'package.json': '{ "main": "publish.js" }' }, RESTARTS.otherFile],
-    [{ 'package.json': '{ "main": "./publish" }' }, RESTARTS.otherFile],
-    [{ 'package.json': '{}', 'index.js': '' }, RESTARTS.otherFile],
-    [{ 'package.json': '{ "main": "dist/api.js" }', 'src/api.ts': '' }, RESTARTS.otherFile],
-    [{ 'index.js': '' }, RESTARTS.otherFile],
+    [{ 'package.json': '{ "main": "publish.js" }' }, UNSAFE_RESTART],
+    [{ 'package.json': '{ "main": "./publish" }' }, UNSAFE_RESTART],
+    [{ 'package.json': '{}', 'index.js': '' }, UNSAFE_RESTART],
+    [{ 'package.json': '{ "main": "dist/api.js" }', 'src/api.ts': '' }, UNSAFE_RESTART],
+    [{ 'index.js': '' }, UNSAFE_RESTART],
     [
       { 'package.json': '{ "private": true, "exports": { "./a": { "import": "./publish.js" } } }' },
-      RESTARTS.otherFile,
+      UNSAFE_RESTART,
     ],
-    [{ 'package.json': '{ "private": true, "exports": { "./*": "./*.js" } }' }, RESTARTS.otherFile],
-    [{ 'main.js': "new Worker('publish.js');" }, RESTARTS.otherFile],
+    [{ 'package.json': '{ "private": true, "exports": { "./*": "./*.js" } }' }, UNSAFE_RESTART],
+    [{ 'main.js': "new Worker('publish.js');" }, UNSAFE_RESTART],
   ])('may come through an entry file, or a file that names this one: %o', (files, offer) => {
     expect(offerFor(GIVEN, { ...NO_DEPENDENCIES, ...files })).toBe(offer);
   });
@@ -296,22 +296,22 @@ describe('a producer that is a parameter', () => {
   it("may come from a file that has the name of an anonymous function's file", () => {
     const code = GIVEN.replace('async function publish', 'default async function');
 
-    expect(offerFor(code, { 'main.js': "require('@lib/publisher');" })).toBe(RESTARTS.otherFile);
-    expect(offerFor(code, { 'main.js': "require('@lib/publish');" })).toBe(RESTARTS.shared);
+    expect(offerFor(code, { 'main.js': "require('@lib/publisher');" })).toBe(UNSAFE_RESTART);
+    expect(offerFor(code, { 'main.js': "require('@lib/publish');" })).toBe(EDITOR_RESTART);
   });
 
   it.each([
-    [`await publish(${NEW}, { topic: 'orders', value: 'a' });`, RESTARTS.called],
+    [`await publish(${NEW}, { topic: 'orders', value: 'a' });`, UNSAFE_RESTART],
     [
       "import { shared } from './kafka.js'; await publish(shared, { topic: 'orders', value: 'a' });",
-      RESTARTS.shared,
+      EDITOR_RESTART,
     ],
-    [`await publish(${NEW}, { topic: 'orders', messages: globalThis.pending });`, RESTARTS.called],
-    ["import { onOrder } from './kafka.js'; onOrder(publish);", RESTARTS.shared],
-    ['await publish(...globalThis.job);', RESTARTS.shared],
-    ['module.exports = { publish };', RESTARTS.otherFile],
-    ['exports.publish = publish; exports.start = () => globalThis.register(exports);', RESTARTS.shared],
-    ["module.exports = { publish }; require('./kafka.js').register(module.exports);", RESTARTS.shared],
+    [`await publish(${NEW}, { topic: 'orders', messages: globalThis.pending });`, UNSAFE_RESTART],
+    ["import { onOrder } from './kafka.js'; onOrder(publish);", EDITOR_RESTART],
+    ['await publish(...globalThis.job);', EDITOR_RESTART],
+    ['module.exports = { publish };', UNSAFE_RESTART],
+    ['exports.publish = publish; exports.start = () => globalThis.register(exports);', EDITOR_RESTART],
+    ["module.exports = { publish }; require('./kafka.js').register(module.exports);", EDITOR_RESTART],
   ])('is judged by what its file passes: %s', (call, offer) => {
     expect(offerFor(`${GIVEN}\n${call}`, { 'kafka.js': '' })).toBe(offer);
   });
@@ -324,7 +324,7 @@ it.each([
 ])('only suggests the restart if another file may put an iterator into %s', (record) => {
   const code = `${IMPORT} const producer = ${NEW}; export async function publish(value) { ${retry('producer', record)} }`;
 
-  expect(offerFor(code)).toBe(RESTARTS.otherFile);
+  expect(offerFor(code)).toBe(UNSAFE_RESTART);
 });
 
 describe('a program of one file', () => {
@@ -340,7 +340,7 @@ describe('a program of one file', () => {
     `async function main() { try { ${CALL} } finally { await producer.close(); } } await main();`,
     `await (async () => { ${CALL} })();`,
   ])('gets an unsafe fix with `%s`', (calls) => {
-    expect(offerFor(script(calls))).toBe(RESTARTS.called);
+    expect(offerFor(script(calls))).toBe(UNSAFE_RESTART);
   });
 
   it('gets an unsafe fix at its top level, and in a `.catch()`', () => {
@@ -349,10 +349,8 @@ describe('a program of one file', () => {
       await ${send}.catch((error) => { if (error.name !== 'TimeoutException') throw error; return ${send}; });
       await producer.commitTransaction();`;
 
-    expect(offerFor(`${IMPORT} const producer = ${NEW}; const value = 'a'; ${retry()}`)).toBe(
-      RESTARTS.called,
-    );
-    expect(offerFor(script(CALL, undefined, chained))).toBe(RESTARTS.called);
+    expect(offerFor(`${IMPORT} const producer = ${NEW}; const value = 'a'; ${retry()}`)).toBe(UNSAFE_RESTART);
+    expect(offerFor(script(CALL, undefined, chained))).toBe(UNSAFE_RESTART);
   });
 
   it.each([
@@ -366,15 +364,15 @@ describe('a program of one file', () => {
     `setTimeout(() => producer.abortTransaction(), 50); ${CALL}`,
     `process.on('SIGTERM', () => producer.close()); ${CALL}`,
   ])('gets an unsafe fix with `%s`', (calls) => {
-    expect(offerFor(script(calls))).toBe(RESTARTS.called);
+    expect(offerFor(script(calls))).toBe(UNSAFE_RESTART);
   });
 
   it('gets an unsafe fix if another file can call one of its functions', () => {
     const code = script(`export async function stop() { await producer.close(); } ${CALL} await stop();`);
 
-    expect(offerFor(code, {})).toBe(RESTARTS.called);
+    expect(offerFor(code, {})).toBe(UNSAFE_RESTART);
     expect(offerFor(code, { 'package.json': MANIFEST.replace('{', '{ "main": "publish.js",') })).toBe(
-      RESTARTS.called,
+      UNSAFE_RESTART,
     );
   });
 
@@ -386,13 +384,13 @@ describe('a program of one file', () => {
     "import { Audit } from './kafka.js'; const producer = new KafkaProducer({ 'interceptor.classes': [Audit] });",
     'const settings = {}; settings.onReady = console.log; const producer = new KafkaProducer(settings);',
   ])('gets an unsafe fix after `%s`', (head) => {
-    expect(offerFor(script(CALL, head), { 'kafka.js': '' })).toBe(RESTARTS.called);
+    expect(offerFor(script(CALL, head), { 'kafka.js': '' })).toBe(UNSAFE_RESTART);
   });
 
   it('gets an unsafe fix if it has another begin', () => {
     const code = script(`${CALL} await producer.beginTransaction(); await producer.commitTransaction();`);
 
-    expect(offerFor(code)).toBe(RESTARTS.called);
+    expect(offerFor(code)).toBe(UNSAFE_RESTART);
   });
 
   it.each([
@@ -427,8 +425,8 @@ describe('a record that each attempt evaluates', () => {
     ['record', 'const record = { topic: TOPIC, value: JSON.stringify(order) };', CALL],
     ['order', '', "await publish({ topic: TOPIC, value: 'a' });"],
   ])('may be %s', (record, before, call) => {
-    expect(offerFor(sending(record, before, call), STATE)).toBe(RESTARTS.called);
-    expect(offerFor(sending(record, before, call), { ...IMPORTER, ...STATE })).toBe(RESTARTS.otherFile);
+    expect(offerFor(sending(record, before, call), STATE)).toBe(UNSAFE_RESTART);
+    expect(offerFor(sending(record, before, call), { ...IMPORTER, ...STATE })).toBe(UNSAFE_RESTART);
   });
 
   it.each([
@@ -440,13 +438,13 @@ describe('a record that each attempt evaluates', () => {
     '{ ...order }',
     'current',
   ])('may change if its value is %s', (value) => {
-    expect(offerFor(sending(`{ topic: TOPIC, value: ${value} }`), STATE)).toBe(RESTARTS.called);
+    expect(offerFor(sending(`{ topic: TOPIC, value: ${value} }`), STATE)).toBe(UNSAFE_RESTART);
   });
 
   it.each([
-    ['', RESTARTS.handler],
-    ['await publish({ id: 1 });', RESTARTS.called],
-    ['const order = { id: 1 }; const sent = publish(order); await 0; order.id = 2;', RESTARTS.called],
+    ['', UNSAFE_RESTART],
+    ['await publish({ id: 1 });', UNSAFE_RESTART],
+    ['const order = { id: 1 }; const sent = publish(order); await 0; order.id = 2;', UNSAFE_RESTART],
   ])("is judged by its file's calls if no other file has one: %s", (call, offer) => {
     const code = sending("{ topic: 'orders', value: JSON.stringify(order) }", '', call);
 
@@ -463,13 +461,13 @@ describe('a record that each attempt evaluates', () => {
       "const record = { topic: TOPIC, value: 'a' }; globalThis.last = record; await publish(record);",
     ],
   ])('may change if it is %s after `%s` with `%s`', (record, before, call) => {
-    expect(offerFor(sending(record, before, call), STATE)).toBe(RESTARTS.called);
+    expect(offerFor(sending(record, before, call), STATE)).toBe(UNSAFE_RESTART);
   });
 
   it.each([
-    ['const value = order;', "'a'", RESTARTS.called],
-    ['const value = JSON.stringify(order);', 'globalThis.order', RESTARTS.called],
-    ['const { value } = order;', 'globalThis.order', RESTARTS.called],
+    ['const value = order;', "'a'", UNSAFE_RESTART],
+    ['const value = JSON.stringify(order);', 'globalThis.order', UNSAFE_RESTART],
+    ['const { value } = order;', 'globalThis.order', UNSAFE_RESTART],
   ])('is judged by `%s` inside the loop', (declaration, argument, offer) => {
     const code = `${IMPORT} const producer = ${NEW};
       async function publish(order) {
@@ -510,7 +508,7 @@ describe('code after the send in its try', () => {
   });
 
   it('makes the restart a suggestion if only its name shows a logger', () => {
-    expect(offerFor(loop("logger.info('sent');"), {})).toMatch(/^editor: Abort the .* look like logging/);
+    expect(offerFor(loop("logger.info('sent');"), {})).toBe(EDITOR_RESTART);
   });
 
   it.each([
@@ -536,14 +534,14 @@ describe('a suggested restart', () => {
   const code = GIVEN.replace('await producer.begin', 'producer.begin');
 
   it('comes before a removal', () => {
-    expect(summariesOf(code, {})).toEqual([RESTARTS.delayed, EXPORTED_RESEND]);
+    expect(summariesOf(code, {})).toEqual([EDITOR_RESTART, SEND_ONCE]);
   });
 
-  it('is printed by check with its cause, and with the removal', async () => {
+  it('is printed by check, before the removal', async () => {
     const { out } = await invoked(['check'], project({ 'package.json': MANIFEST, 'publish.js': code }));
 
-    expect(out.replaceAll(/\s+/g, ' ')).toContain(
-      `${RESTARTS.delayed.replace('editor', 'editor fix')} ${EXPORTED_RESEND.replace('unsafe', 'unsafe fix')}`,
+    expect(out).toMatch(
+      /editor fix: Abort the transaction and begin[^]*editor fix: Remove the retry, and send once/,
     );
   });
 });

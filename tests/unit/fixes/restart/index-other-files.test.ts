@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { project } from '../../../harness/temporary-project.js';
-import { offersOf, RESTARTS } from '../../../harness/offered.js';
+import { offersOf, EDITOR_RESTART } from '../../../harness/offered.js';
 
 const PUBLISH = `import { producer } from './kafka.js';
 export async function publish(record) {
@@ -162,13 +162,13 @@ it.each<[string, string]>([
     export const audit = (value) => send({ topic: 'audit', value });`,
   ],
 ])('only suggests the restart if %s', (_name, other) => {
-  expect(summaryOf(other)).toContain(RESTARTS.shared);
+  expect(summaryOf(other)).toContain(EDITOR_RESTART);
 });
 
 it('does not restart if another function of the file aborts after a failed begin', () => {
   expect(summaryOf('', `${PUBLISH}\n${ABORTS_AFTER_FAILED_BEGIN}`)).not.toMatch(/^autofix|begin a new one/);
   expect(summaryOf('', `${PUBLISH}\n${ABORTS_AFTER_FAILED_BEGIN.replace(BEGIN_IN_TRY, '$2 $1')}`)).toContain(
-    RESTARTS.shared,
+    EDITOR_RESTART,
   );
 });
 
@@ -211,8 +211,8 @@ it.each([
     "for (const name of ['beginTransaction', 'revert']) bus[name] = promisify(client[name]);",
   ],
 ])('suggests the restart if the project implements the producer as %s', (_name, wrapper) => {
-  expect(summaryOf(`import './publish.js'; ${wrapper}`, GIVEN)).toContain(RESTARTS.shared);
-  expect(summaryOf('', `${GIVEN}\n${wrapper}`)).toBe(RESTARTS.ownProducer);
+  expect(summaryOf(`import './publish.js'; ${wrapper}`, GIVEN)).toContain(EDITOR_RESTART);
+  expect(summaryOf('', `${GIVEN}\n${wrapper}`)).toBe(EDITOR_RESTART);
 });
 
 it('suggests the restart for an object that has only some methods of a client', () => {
@@ -221,7 +221,7 @@ it('suggests the restart for an object that has only some methods of a client', 
     'const { abortTransaction, ...rest } = connect(); const producer = { ...rest };',
   );
 
-  expect(summaryOf('', code)).toContain(RESTARTS.shared);
+  expect(summaryOf('', code)).toContain(EDITOR_RESTART);
 });
 
 describe('a begin without `await`', () => {
@@ -234,7 +234,7 @@ describe('a begin without `await`', () => {
     'try { return publish(buffer); } finally { buffer.length = 0; }',
     'const send = publish; const done = send(buffer); buffer.length = 0; return done;',
   ])('gets only a suggestion, because a caller may run `%s`', (body) => {
-    expect(summaryOf(caller(body), code)).toBe(RESTARTS.delayed);
+    expect(summaryOf(caller(body), code)).toBe(EDITOR_RESTART);
   });
 
   it.each(['isBusy = true;', 'const release = lock.take();'])(

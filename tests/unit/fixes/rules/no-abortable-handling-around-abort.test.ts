@@ -188,7 +188,12 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
       errors: [
         {
           messageId: 'abortableTest',
-          suggestions: [{ messageId: 'removeBranch', desc: 'Remove the check and its branch.' }],
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              desc: 'Remove the check and its branch. Records can be lost, or a recovery skipped, if your client or a wrapper does raise that error.',
+            },
+          ],
         },
       ],
     },
@@ -222,7 +227,7 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
+              desc: 'Remove the check and its branch. Records can be lost, or a recovery skipped, if your client or a wrapper does raise that error.',
             },
           ],
         },
@@ -253,7 +258,12 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'abortOnce', desc: 'Remove the retry, and abort once.' }],
+          suggestions: [
+            {
+              messageId: 'abortOnce',
+              desc: 'Remove the retry, and abort once. Records can be lost or duplicated unless a failed abort leads to a new producer, or in a consumer to an exit.',
+            },
+          ],
         },
       ],
     },
@@ -274,7 +284,12 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'abortOnce', desc: 'Remove the retry, and abort once.' }],
+          suggestions: [
+            {
+              messageId: 'abortOnce',
+              desc: 'Remove the retry, and abort once. Records can be lost or duplicated unless a failed abort leads to a new producer, or in a consumer to an exit.',
+            },
+          ],
         },
       ],
     },
@@ -295,7 +310,12 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'abortOnce', desc: 'Remove the retry, and abort once.' }],
+          suggestions: [
+            {
+              messageId: 'abortOnce',
+              desc: 'Remove the retry, and abort once. Records can be lost or duplicated unless a failed abort leads to a new producer, or in a consumer to an exit.',
+            },
+          ],
         },
       ],
     },
@@ -325,7 +345,7 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. Check that the producer is replaced after a failed abort, which the retry could sometimes have repaired.',
+              desc: 'Remove the retry, and abort once. Records can be lost or duplicated unless a failed abort leads to a new producer, or in a consumer to an exit.',
             },
           ],
         },
@@ -363,7 +383,7 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch. Platformatic passes on any error code from the broker, so check that you do not rely on this branch.',
+              desc: 'Remove the check and its branch. Records can be lost, or a recovery skipped, if your client or a wrapper does raise that error.',
               output: cancel('', '').replace(/const has.*\n/, ''),
             },
           ],

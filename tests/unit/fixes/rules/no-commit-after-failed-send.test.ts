@@ -51,7 +51,17 @@ export async function publish(record, audit) {
  }
 `),
       ),
-      errors: [{ messageId: 'records', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'suggests a rethrow for unknown callers',
@@ -81,7 +91,10 @@ export async function publish(record, audit) {
         {
           messageId: 'records',
           suggestions: [
-            { messageId: 'rethrow', desc: 'Rethrow `error`. A broken producer must still be recreated.' },
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
           ],
         },
       ],
@@ -107,7 +120,10 @@ export async function publish(record, audit) {
         {
           messageId: 'records',
           suggestions: [
-            { messageId: 'removeCatch', desc: 'Remove the handler so that the error propagates.' },
+            {
+              messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
           ],
         },
       ],
@@ -135,7 +151,7 @@ export async function publish(record, audit) {
           suggestions: [
             {
               messageId: 'removeCatch',
-              desc: 'Remove the handler so that the error propagates. A broken producer must still be recreated.',
+              desc: 'Remove the handler so that the error propagates. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
             },
           ],
         },

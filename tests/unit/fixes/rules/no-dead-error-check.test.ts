@@ -6,7 +6,6 @@ import { onlyOfferOf } from '../../../harness/fixes/first-offer.js';
 import { itFixesOnly } from '../../../harness/fixes/variations.js';
 import { messagesOf } from '../../../harness/lint.js';
 import { RuleTester } from '../../../harness/rule-tester.js';
-import { describedMessagesOf } from '../../../harness/whole-descriptions.js';
 
 new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
   valid: [],
@@ -31,7 +30,12 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           messageId: 'deadValue',
           message:
             "kafkajs never sets `type` to 'NOT_COORDINATOR' here. Check for 'NOT_COORDINATOR_FOR_GROUP'.",
-          suggestions: [{ messageId: 'spell', desc: 'Replace with NOT_COORDINATOR_FOR_GROUP.' }],
+          suggestions: [
+            {
+              messageId: 'spell',
+              desc: 'Replace with NOT_COORDINATOR_FOR_GROUP. Records can be lost or duplicated by the code that then runs, so review it.',
+            },
+          ],
         },
       ],
     },
@@ -56,7 +60,10 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           message:
             "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove this comparison: the same condition already covers 'INVALID_PRODUCER_EPOCH'.",
           suggestions: [
-            { messageId: 'removeTest', desc: 'Remove the check and the code that only it guards.' },
+            {
+              messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards. Records can be lost if you rely on that code, in which case correct the check instead.',
+            },
           ],
         },
       ],
@@ -83,7 +90,7 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           suggestions: [
             {
               messageId: 'spell',
-              desc: 'Replace with INVALID_PRODUCER_EPOCH. Check that a supervisor restarts the process.',
+              desc: 'Replace with INVALID_PRODUCER_EPOCH. Records can be lost or duplicated by the code that then runs, so review it.',
             },
           ],
         },
@@ -110,7 +117,12 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
         {
           messageId: 'deadValue',
           message: "kafkajs never sets `type` to 'REQUEST_TIMED_OUT' here. Check `cause.type`.",
-          suggestions: [{ messageId: 'askCause', desc: 'Check `cause.type` instead.' }],
+          suggestions: [
+            {
+              messageId: 'askCause',
+              desc: 'Check `cause.type` instead. Records can be lost or duplicated by the code that then runs, so review it.',
+            },
+          ],
         },
       ],
     },
@@ -135,7 +147,12 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
         {
           messageId: 'deadValue',
           message: "kafkajs never sets `type` to 'REQUEST_TIMED_OUT' here. Check `cause.type`.",
-          suggestions: [{ messageId: 'askCause', desc: 'Check `cause.type` instead.' }],
+          suggestions: [
+            {
+              messageId: 'askCause',
+              desc: 'Check `cause.type` instead. Records can be lost or duplicated by the code that then runs, so review it.',
+            },
+          ],
         },
       ],
     },
@@ -223,7 +240,12 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           messageId: 'deadValue',
           message:
             "@platformatic/kafka never sets `apiId` to 'PRODUCER_FENCED' here. Search the nested errors with `findBy()`.",
-          suggestions: [{ messageId: 'find', desc: 'Search the nested errors with `findBy()`.' }],
+          suggestions: [
+            {
+              messageId: 'find',
+              desc: 'Search the nested errors with `findBy()`. Records can be lost or duplicated by the code that then runs, so review it.',
+            },
+          ],
         },
       ],
     },
@@ -251,7 +273,7 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           suggestions: [
             {
               messageId: 'table',
-              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that a supervisor restarts the process.',
+              desc: 'Use `ErrorCodes`. Records can be lost or duplicated by the code that then runs, so review it.',
             },
           ],
         },
@@ -278,7 +300,7 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           suggestions: [
             {
               messageId: 'table',
-              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. Check that a supervisor restarts the process.',
+              desc: 'Use `ErrorCodes`. Records can be lost or duplicated by the code that then runs, so review it.',
             },
           ],
         },
@@ -305,7 +327,7 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           suggestions: [
             {
               messageId: 'table',
-              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. This uncovers another mistake: lint again and correct that too.',
+              desc: 'Use `ErrorCodes`. Records can be lost or duplicated by the code that then runs, so review it.',
             },
           ],
         },
@@ -331,7 +353,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'table',
-              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable. This uncovers another mistake: lint again and correct that too.',
+              desc: 'Use `ErrorCodes`. Records can be lost or duplicated by the code that then runs, so review it.',
               output: confluent(`
 export async function finish() {
   try {
@@ -369,7 +391,10 @@ export async function finish() {
           message:
             "kafkajs never sets `type` to 'TRANSACTION_ABORTABLE' here. Check for an error that this client raises, or remove the check.",
           suggestions: [
-            { messageId: 'removeTest', desc: 'Remove the check and the code that only it guards.' },
+            {
+              messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards. Records can be lost if you rely on that code, in which case correct the check instead.',
+            },
           ],
         },
       ],
@@ -453,7 +478,7 @@ describe('a dead check', () => {
 
   it('gets the spelling that it nearly has', () => {
     expect(offer("producer = make(); if (e.type === 'INVALID_PRODUCER_EPOC') process.exit(1);")).toEqual([
-      'Replace with INVALID_PRODUCER_EPOCH. Check that a supervisor restarts the process.',
+      'Replace with INVALID_PRODUCER_EPOCH. Records can be lost or duplicated by the code that then runs, so review it.',
     ]);
   });
 
@@ -461,7 +486,7 @@ describe('a dead check', () => {
     const handler = "if (e.type === 'INVALID_PRODUCER_EPOC') producer = make();";
 
     expect(offer(handler)).toEqual([]);
-    expect(describedMessagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
+    expect(messagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
       expect.stringMatching(/^This handler recovers only from the errors that it recognises/),
       "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here, so this branch never runs. Remove the check and recover after every error, but never resend after a failed commit.",
     ]);
@@ -477,7 +502,7 @@ describe('a dead check', () => {
 
   it('is removed with its log line', () => {
     expect(offer("if (e.isFatal) console.warn('fatal');")).toEqual([
-      'Remove the check and the code that only it guards.',
+      'Remove the check and the code that only it guards. Records can be lost if you rely on that code, in which case correct the check instead.',
     ]);
   });
 });

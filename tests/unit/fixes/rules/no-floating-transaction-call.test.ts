@@ -22,7 +22,17 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'awaits instead of void',
@@ -39,7 +49,17 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'awaits a chain as a whole',
@@ -58,7 +78,17 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'awaits all that a map makes, in turn',
@@ -83,7 +113,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `map` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
             },
           ],
         },
@@ -112,7 +142,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `map` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
             },
           ],
         },
@@ -142,7 +172,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `forEach` with a `for...of` loop. Check that the loop is over an array, and that no other code changes it meanwhile.',
+              desc: 'Replace `forEach` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
             },
           ],
         },
@@ -182,7 +212,17 @@ export async function publish(messages) {
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'neverAwaited', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
+      errors: [
+        {
+          messageId: 'neverAwaited',
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'offers to make a handler async',
@@ -203,7 +243,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'neverAwaited',
-          suggestions: [{ messageId: 'makeAsync', desc: 'Make the function async and add `await`.' }],
+          suggestions: [
+            {
+              messageId: 'makeAsync',
+              desc: 'Make the function async and add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
         },
       ],
     },
@@ -223,7 +268,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'beforeEnd',
-          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
+          suggestions: [
+            {
+              messageId: 'await',
+              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+            },
+          ],
         },
       ],
     },
@@ -254,7 +304,12 @@ export function publish(messages) {
       errors: [
         {
           messageId: 'beforeEnd',
-          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+            },
+          ],
         },
       ],
     },
@@ -276,7 +331,12 @@ export function publish(messages) {
       errors: [
         {
           messageId: 'dropped',
-          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+            },
+          ],
         },
       ],
     },

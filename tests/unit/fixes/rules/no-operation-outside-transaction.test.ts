@@ -27,7 +27,7 @@ new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOut
           suggestions: [
             {
               messageId: 'sendInside',
-              desc: 'Send through `transaction`. Check that the record need not survive an abort.',
+              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted.',
             },
           ],
         },
@@ -55,7 +55,7 @@ new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOut
           suggestions: [
             {
               messageId: 'sendInside',
-              desc: 'Send through `transaction`. Check that the record need not survive an abort.',
+              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted.',
             },
           ],
         },

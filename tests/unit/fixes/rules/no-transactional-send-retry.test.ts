@@ -14,7 +14,7 @@ import { offersOf } from '../../../harness/offered.js';
 import { RuleTester } from '../../../harness/rule-tester.js';
 
 const SEND_ONCE =
-  'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.';
+  'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.';
 
 new RuleTester().run('fixes of no-transactional-send-retry', noTransactionalSendRetry, {
   valid: [],
@@ -264,8 +264,7 @@ describe('a resend becomes an abort', () => {
   ])('by an editor fix if it has a caller, where %s', (_, code) => {
     expect(offersOf(code, 'program.ts', /send-retry/)).toEqual([
       {
-        summary:
-          'editor: Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+        summary: 'editor: Remove the retry, and send once.',
         output: code.replace(RETRY, 'await tx.send(m);'),
       },
     ]);
@@ -273,7 +272,7 @@ describe('a resend becomes an abort', () => {
 
   it('by a suggestion where the entry point returns the error', () => {
     expect(offer(`${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()')}`)).toEqual([
-      'Remove the retry, and send once. A timeout will now fail the call. Check that no caller or handler then drops the records, or treats them as sent.',
+      'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
     ]);
   });
 
@@ -299,7 +298,7 @@ describe('a resend becomes an abort', () => {
     const code = `${KAFKAJS}\n${inTransaction(RETRY, "producer: import('kafkajs').Producer, m")}`;
 
     expect(offer(code)).toEqual([
-      'Remove the retry, and send once. A timeout will now fail the call. Check that every caller replaces the producer after a failed send.',
+      'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
     ]);
   });
 
@@ -309,7 +308,7 @@ describe('a resend becomes an abort', () => {
 
     expect(offer(retry('ERR__QUEUE_FULL'))).toEqual([]);
     expect(offer(retry('ERR__TIMED_OUT'))).toEqual([
-      'Remove the retry, and send once. A timeout will now fail the call.',
+      'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
     ]);
   });
 });

@@ -55,7 +55,10 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
         {
           messageId: 'unguardedJava',
           suggestions: [
-            { messageId: 'throwBoth', desc: 'If the abort fails, throw both errors in an AggregateError.' },
+            {
+              messageId: 'throwBoth',
+              desc: 'If the abort fails, throw both errors in an AggregateError. Check that each caller replaces the producer after that error.',
+            },
           ],
         },
       ],
@@ -84,7 +87,10 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
         {
           messageId: 'unguarded',
           suggestions: [
-            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+            {
+              messageId: 'guard',
+              desc: "Log the abort's error, and go on with the original one. Records can be lost or duplicated if your code then retries with the same producer.",
+            },
           ],
         },
       ],
@@ -109,7 +115,10 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
         {
           messageId: 'unguarded',
           suggestions: [
-            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+            {
+              messageId: 'guard',
+              desc: "Log the abort's error, and go on with the original one. Records can be lost or duplicated if your code then retries with the same producer.",
+            },
           ],
         },
       ],
@@ -133,7 +142,10 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
         {
           messageId: 'unguarded',
           suggestions: [
-            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+            {
+              messageId: 'guard',
+              desc: "Log the abort's error, and go on with the original one. Records can be lost or duplicated if your code then retries with the same producer.",
+            },
           ],
         },
       ],
@@ -165,7 +177,7 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
           suggestions: [
             {
               messageId: 'guard',
-              desc: "Log the abort's error, and go on with the original one. Check that the calls which look like logging or metrics do nothing else.",
+              desc: "Log the abort's error, and go on with the original one. Records can be lost or duplicated if your code then retries with the same producer.",
             },
           ],
         },

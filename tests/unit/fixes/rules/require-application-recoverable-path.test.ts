@@ -7,7 +7,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
   valid: [],
   invalid: [
     {
-      name: 'mends the abort after the commit too',
+      name: 'rethrows after an abort that may follow the commit',
       diff: supervised(
         kafkajs(`
  export async function publish(record, park) {
@@ -16,10 +16,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
      await transaction.send(record);
      await transaction.commit();
    } catch (error) {
--    await transaction.abort().catch(() => {});
-+    if (transaction.isActive()) {
-+      await transaction.abort().catch(() => {});
-+    }
+     await transaction.abort().catch(() => {});
 +    throw error;
    }
  }
@@ -30,8 +27,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           messageId: 'swallowed',
           suggestions: [
             {
-              messageId: 'checkActiveAndRethrow',
-              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
+              messageId: 'rethrow',
             },
           ],
         },
@@ -47,10 +43,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
      await transaction.send(record);
      await transaction.commit();
    } catch (error) {
--    await transaction.abort().catch(() => {});
-+    if (transaction.isActive()) {
-+      await transaction.abort().catch(() => {});
-+    }
+     await transaction.abort().catch(() => {});
 +    throw error;
    }
  }
@@ -61,48 +54,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           messageId: 'swallowed',
           suggestions: [
             {
-              messageId: 'checkActiveAndRethrow',
-              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'mends a whole handler of a client that resumes a commit',
-      diff: relayed(
-        confluent(`
- export async function publish(record) {
-   const transaction = await producer.transaction();
-+  let canAbort = true;
-   try {
-     await transaction.send(record);
--    await transaction.commit();
-+    canAbort = false;
-+    await transaction.commit().catch((commitError: Error) => {
-+      if (commitError.name === 'KafkaJSTimeout') {
-+        return transaction.commit();
-+      }
-+      canAbort = true;
-+      throw commitError;
-+    });
-   } catch (error) {
--    await transaction.abort().catch(() => {});
-+    if (canAbort) {
-+      await transaction.abort().catch(() => {});
-+    }
-+    throw error;
-   }
- }
-`),
-      ),
-      errors: [
-        {
-          messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'resumeAndRethrow',
-              desc: 'Commit again after a timeout, do not abort a commit that has timed out, and rethrow `error`. A broken producer must still be recreated.',
+              messageId: 'rethrow',
             },
           ],
         },
@@ -133,7 +85,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. A record that always fails, such as an oversized one, will now stop the consumer. The process must still exit if the producer breaks.',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
             },
           ],
         },
@@ -156,7 +108,17 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `err`.' }] }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `err`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'removes a catch that does nothing',
@@ -176,7 +138,10 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
         {
           messageId: 'swallowed',
           suggestions: [
-            { messageId: 'removeCatch', desc: 'Remove the handler so that the error propagates.' },
+            {
+              messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
           ],
         },
       ],
@@ -197,7 +162,17 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'throws in a block on one line',
@@ -211,7 +186,17 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'throws in a program without semicolons',
@@ -229,7 +214,17 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'throws at the end of a handler of a promise',
@@ -246,7 +241,17 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'removes a handler of a promise that does nothing',
@@ -264,7 +269,10 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
         {
           messageId: 'swallowed',
           suggestions: [
-            { messageId: 'removeCatch', desc: 'Remove the handler so that the error propagates.' },
+            {
+              messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
           ],
         },
       ],
@@ -290,7 +298,17 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'offers nothing in a listener, whose promise nobody waits for',
@@ -383,7 +401,12 @@ export async function publishAll(batches, make) {
       errors: [
         {
           messageId: 'swallowed',
-          suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }],
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
+          ],
         },
       ],
     },
@@ -441,7 +464,12 @@ export async function finish() {
       errors: [
         {
           messageId: 'swallowed',
-          suggestions: [{ messageId: 'exitCode', desc: 'Set a non-zero exit code.' }],
+          suggestions: [
+            {
+              messageId: 'exitCode',
+              desc: 'Set a non-zero exit code. Records can be duplicated if a supervisor then runs the script again.',
+            },
+          ],
         },
       ],
     },
@@ -461,7 +489,10 @@ export async function finish() {
         {
           messageId: 'swallowed',
           suggestions: [
-            { messageId: 'removeCatch', desc: 'Remove the handler so that the error propagates.' },
+            {
+              messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates. Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.',
+            },
           ],
         },
       ],
@@ -483,7 +514,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'callBack',
-              desc: 'Pass `error` to the callback. Check that the callback then still cleans up, does not throw, and does not resend after a failed commit. A broken producer must still be recreated.',
+              desc: 'Pass `error` to the callback. Records are duplicated if the callback resends after a failed commit, so check how it handles the error.',
             },
           ],
         },

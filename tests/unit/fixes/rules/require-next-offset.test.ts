@@ -33,7 +33,7 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
             },
           ],
         },
@@ -62,7 +62,7 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
             },
           ],
         },
@@ -84,7 +84,7 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
             },
           ],
         },
@@ -125,7 +125,7 @@ export const one = BigInt(1);
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
             },
           ],
         },
@@ -163,7 +163,7 @@ export function publish(message, consumer, done) {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
             },
           ],
         },
@@ -185,7 +185,7 @@ export async function publish({ topic, partition, message }) {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
               output: kafkajs(`
 export async function publish({ topic, partition, message }) {
   const transaction = await producer.transaction();
@@ -222,7 +222,7 @@ export async function publish({ topic, partition, message }) {
           suggestions: [
             {
               messageId: 'addOne',
-              desc: 'Add one to the offset. Check that this is always the offset of a processed record.',
+              desc: 'Add one to the offset. A record is lost if this is already the next offset.',
             },
           ],
         },
@@ -245,9 +245,7 @@ await kafka.consumer({ groupId: 'orders' }).run({
   },
 });`;
 
-  expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toBe(
-    'editor: Add one to the offset. Check that this is always the offset of a processed record.',
-  );
+  expect(offersOf(code, 'app.js', /next-offset/)[0]?.summary).toBe('editor: Add one to the offset.');
 });
 
 it('leaves it to the editor to add one in a helper that only logs its offset', () => {

@@ -30,7 +30,7 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
             },
           ],
         },
@@ -65,7 +65,7 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
           suggestions: [
             {
               messageId: 'wrap',
-              desc: 'Abort the transaction if anything fails before the commit. Check that the producer is not reused after a failed send: once aborted, it can lose its next record. The process must still exit if the producer breaks.',
+              desc: 'Abort the transaction if anything fails before the commit. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
             },
           ],
         },
@@ -95,8 +95,8 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
             'This transaction stays open after an error, because the handler uses a variable declared inside the `try` and throws a ReferenceError. Declare it before the `try`.',
           suggestions: [
             {
-              messageId: 'beginBeforeThenCommit',
-              desc: 'Begin the transaction before the `try`. You still need to move the commit after it.',
+              messageId: 'beginBefore',
+              desc: 'Begin the transaction before the `try`. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
             },
           ],
         },
@@ -142,7 +142,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'stranded',
-          suggestions: [{ messageId: 'beginBefore', desc: 'Begin the transaction before the `try`.' }],
+          suggestions: [
+            {
+              messageId: 'beginBefore',
+              desc: 'Begin the transaction before the `try`. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+            },
+          ],
         },
       ],
     },
@@ -188,7 +193,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. A broken producer must still be recreated.',
+              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
             },
           ],
         },

@@ -23,7 +23,12 @@ new RuleTester().run('fixes of valid-transaction-call', validTransactionCall, {
       errors: [
         {
           messageId: 'foreignMethod',
-          suggestions: [{ messageId: 'rename', desc: 'Call `commit()` instead.' }],
+          suggestions: [
+            {
+              messageId: 'rename',
+              desc: 'Call `commit()` instead. Records can be lost or duplicated by the code that then runs, so review it.',
+            },
+          ],
         },
       ],
     },

@@ -70,16 +70,16 @@ export const begin = () => producer.transaction();
 });
 
 const APPLIED = 'unsafe: Set `idempotent: true`.';
-const LEFT_TO_EDITOR =
-  'editor: Set `idempotent: true`. Check that `retry.retries` is not 0, which kafkajs refuses for an idempotent producer.';
+const WITHHELD =
+  'none: First check that `retry.retries` is not 0, which kafkajs refuses for an idempotent producer.';
 
 it.each([
   ['', '', APPLIED],
   ['retry: { factor: 1 }', 'retry: { retries: 3 }', APPLIED],
-  ['', 'retry: { retries: 0 }', LEFT_TO_EDITOR],
-  ['', 'retry: config.retry', LEFT_TO_EDITOR],
-  ['retry: { retries: 0 }', '', LEFT_TO_EDITOR],
-  ['...config', '', LEFT_TO_EDITOR],
+  ['', 'retry: { retries: 0 }', WITHHELD],
+  ['', 'retry: config.retry', WITHHELD],
+  ['retry: { retries: 0 }', '', WITHHELD],
+  ['...config', '', WITHHELD],
 ])('makes a producer idempotent with `%s` on the client and `%s` on the producer', (shared, own, summary) => {
   const code = `import { Kafka } from 'kafkajs';
     import config from 'config';

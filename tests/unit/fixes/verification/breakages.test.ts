@@ -4,8 +4,8 @@ import { offersOf } from '../../../harness/offered.js';
 import { project } from '../../../harness/temporary-project.js';
 
 it.each([
-  ['Kafka', /^unsafe: Remove the retry, and send once\. A timeout will now fail the call\.$/],
-  ['any', /^none: Removing the retry is not enough/],
+  ['Kafka', /^editor: Remove the retry, and send once\.$/],
+  ['any', /^none: This client can lose its next record/],
 ])('knows that a producer lasts for one call only if its client is traced: %s', (type, summary) => {
   const code = `
 import type { Kafka } from 'kafkajs';

@@ -20,7 +20,7 @@ describe('removing a resend', () => {
     const code = javaTransaction(`${RESEND} else await producer.abortTransaction();`);
 
     expect(offersOf(code, 'program.js', /send-retry/)).toEqual([
-      { summary: 'none: The usual fix would leave this mistake, or add another.', output: code },
+      { summary: expect.stringMatching(/^none: A handler drops the failure/) as string, output: code },
     ]);
   });
 });

@@ -7,11 +7,10 @@ import { project } from '../../../harness/temporary-project.js';
 
 const SWALLOWS = 'try { await write(m); } catch (e) { console.warn(e); }';
 
-describe('a rethrow is no unsafe fix', () => {
+describe('a rethrow is withheld', () => {
   const RULE = 'require-application-recoverable-path';
   const harmless = supervised(exportedRun(SWALLOWS));
 
-  itWithholds('where a caller in another file may drop the promise', RULE, exportedRun(SWALLOWS), harmless);
   itWithholds(
     'where it would skip a clean-up',
     RULE,

@@ -112,7 +112,7 @@ it('gives the parser what it had, but no project', () => {
   }
 });
 
-it('only suggests where the changed text cannot be read', () => {
+it('offers nothing where the changed text cannot be read', () => {
   let readings = 0;
   const once = telling((text) => {
     if (!isWholeFile(text)) return;
@@ -121,8 +121,8 @@ it('only suggests where the changed text cannot be read', () => {
   });
   const [message] = lint(ABORTS_TWICE, { parser: once });
 
-  expect(message?.fix).toBeUndefined();
-  expect(afterFirstOffer(ABORTS_TWICE, message)).toBe(ABORTS_ONCE);
+  expect(message?.ruleId).toMatch(/around-abort/);
+  expect(afterFirstOffer(ABORTS_TWICE, message)).toBeUndefined();
 });
 
 it('fixes with types, too, what is found without them', async () => {
@@ -303,21 +303,6 @@ async function publish() {
   const [message] = lint(text, {}, { 'kafka-transactions/require-application-recoverable-path': 'error' });
 
   expect((message?.fix ?? message?.suggestions?.[0]?.fix)?.text).toContain('throw error');
-});
-
-it('verifies a change that two reports offer once', () => {
-  let readings = 0;
-  const messages = lint(
-    `${code.replace('throw error;', 'console.error(error);').replace('export ', '')} await publish([]);`,
-    { parser: telling(() => readings++) },
-    {
-      'kafka-transactions/no-abort-after-commit': 'error',
-      'kafka-transactions/require-application-recoverable-path': 'error',
-    },
-  );
-
-  expect(messages.map(({ suggestions }) => suggestions?.length)).toEqual([1, 1]);
-  expect(readings).toBe(2);
 });
 
 it('has a suggestion for each of two rules in a file with much other code', () => {

@@ -69,7 +69,7 @@ function isHarmlessCall(
 const passesErrorToParameter = ({ callee, value }: Reaction): boolean =>
   Boolean(callee && value?.taint && nameIn(untyped(callee), 'parameter'));
 
-const isHttpErrorStatus = (value: unknown): boolean =>
+export const isHttpErrorStatus = (value: unknown): boolean =>
   typeof value === 'number' && value >= 400 && value < 600;
 
 /** Code that receives the error of a failed operation. */

@@ -13,7 +13,7 @@ it('suggests the missing await, and does not apply it', () => {
   expect(report?.fix).toBeUndefined();
   expect(report?.suggestions).toMatchObject([
     {
-      desc: 'Add `await`. Check that nothing resends after a failed commit. Check that your recovery suits the new errors, also during other calls.',
+      desc: 'Add `await`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
       fix: { range: [start, start], text: 'await ' },
     },
   ]);

@@ -136,7 +136,7 @@ describe('a transaction that must be aborted', () => {
 
     expect(report?.fix).toBeUndefined();
     expect(report?.suggestions?.map(({ desc }) => desc)).toEqual([
-      'Remove the retry, which cannot succeed. The first error will now fail the call.',
+      'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.',
     ]);
   });
 

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { project } from '../../../../harness/temporary-project.js';
-import { offersOf, RESTARTS } from '../../../../harness/offered.js';
+import { offersOf, UNSAFE_RESTART } from '../../../../harness/offered.js';
 import { messagesOf, rulesIn } from '../../../../harness/lint.js';
 import { RESEND, SECOND_ABORT } from '../../../../harness/main-rules.js';
 
@@ -43,7 +43,7 @@ describe.each([
   it('is a resend that runs, with the restart as its suggestion', () => {
     expect(reportsOn(retrying(test))).toEqual([['handler', false]]);
     expect(summaryOf(retrying(test), RESEND)).toBe(
-      'editor: Abort the transaction and begin a new one before sending again. It is not automatic, because another file may call this function. Check that each attempt sends the same record, that no other code uses the producer meanwhile, and that no caller gives up before the call ends. Check that the producer and the tests of its errors are what their names suggest.',
+      'editor: Abort the transaction and begin a new one before sending again.',
     );
   });
 
@@ -77,7 +77,7 @@ it('keeps the autofix where the name that decides is the Java one', () => {
   const code = retrying("e instanceof Error && e.name === 'TimeoutException'");
 
   expect(summaryOf(code, RESEND, 'devDependencies')).toBe('autofix');
-  expect(summaryOf(code, RESEND)).toBe(RESTARTS.otherFile);
+  expect(summaryOf(code, RESEND)).toBe(UNSAFE_RESTART);
 });
 
 it('reads a static predicate by its class', () => {

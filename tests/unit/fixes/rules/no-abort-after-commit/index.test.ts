@@ -1,8 +1,7 @@
-import * as parser from '@typescript-eslint/parser';
 import { RuleTester } from '../../../../harness/rule-tester.js';
 import { noAbortAfterCommit } from '../../../../../src/rules/no-abort-after-commit.js';
 import { confluent, kafkajs, platformatic } from '../../../../harness/client-preludes.js';
-import { logged, relayed } from '../../../../harness/fix-preludes.js';
+import { logged } from '../../../../harness/fix-preludes.js';
 
 /** A kafkajs program whose only caller is known, and handles a rejection. */
 const service = (code: string): string => logged(kafkajs(code));
@@ -11,34 +10,22 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
   valid: [],
   invalid: [
     {
-      name: 'still suggests the move where the changed text cannot be parsed',
-      languageOptions: {
-        parser: {
-          parseForESLint(text: string, options?: parser.ParserOptions) {
-            if (options?.filePath?.startsWith('changed.')) throw new Error('Not a file of the project');
-            return parser.parseForESLint(text, options);
-          },
-        },
-      },
+      name: "fixes the example of kafkajs's documentation, and does not swallow a failed commit",
       diff: service(`
- export async function publish(record, park) {
-   const transaction = await producer.transaction();
+ export async function publish(topic, messages) {
+   const transaction = await producer.transaction()
    try {
-     await transaction.send(record);
--    await transaction.commit();
-   } catch (error) {
-     await transaction.abort().catch(() => {});
-     throw error;
+     await transaction.send({ topic, messages })
+     await transaction.commit()
+   } catch (e) {
++    if (!transaction.isActive()) {
++      throw e
++    }
+     await transaction.abort()
    }
-+  await transaction.commit();
  }
 `),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
-        },
-      ],
+      errors: [{ messageId: 'ended', suggestions: [{ messageId: 'checkActive' }] }],
     },
     {
       name: 'still rejects after a failed commit where the handler carries on',
@@ -62,56 +49,15 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           messageId: 'ended',
           suggestions: [
             {
-              messageId: 'rethrowEnded',
-              desc: 'Rethrow `error` instead of aborting once the commit has started. Check that a failed commit does not need the rest of the handler, which the rethrow skips. A broken producer must still be recreated.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
       ],
     },
     {
-      name: 'moves what follows the commit, comments included',
-      diff: service(`
- export async function publish(messages, audit) {
-   const transaction = await producer.transaction();
-   try {
-     await transaction.send({ topic: 'orders', messages }); // all of them
--    // Only now are they there.
--    await transaction.commit();
--
--    /* Whoever audits wants to know. */
--    await audit(\`
--    \${messages.length} orders\`); // kept as it is
--    return messages.length;
--    // done
-   } catch (error) {
-     await transaction.abort().catch(() => {});
-     throw error;
-   } // publish
-+  // Only now are they there.
-+  await transaction.commit();
-+
-+  /* Whoever audits wants to know. */
-+  await audit(\`
-+    \${messages.length} orders\`); // kept as it is
-+  return messages.length;
-+  // done
- }
-`),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'keeps the commit in a try whose catch logs its failure',
+      name: 'skips the abort in a catch that logs its failure',
       diff: service(`
  export async function publish(messages, audit) {
    const transaction = await producer.transaction();
@@ -141,25 +87,27 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
       ],
     },
     {
-      name: 'moves the commit of a program without semicolons',
+      name: 'skips the abort in a program without semicolons',
       diff: service(`
  export async function publish(messages) {
    const transaction = await producer.transaction()
    try {
      await transaction.send({ topic: 'orders', messages })
--    await transaction.commit()
+     await transaction.commit()
    } catch (error) {
-     await transaction.abort().catch(() => {})
+-    await transaction.abort().catch(() => {})
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {})
++    }
      throw error
    }
-+  await transaction.commit()
    ;[1, 2].forEach(console.log)
  }
 `),
@@ -168,76 +116,28 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           messageId: 'ended',
           suggestions: [
             {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
       ],
     },
     {
-      name: 'ends the moved commit with a semicolon before a template',
-      diff: service(`
- export async function publish(messages) {
-   const transaction = await producer.transaction()
-   try {
-     await transaction.send({ topic: 'orders', messages })
--    await transaction.commit()
-   } catch (error) {
-     await transaction.abort().catch(() => {})
-     throw error
-   }
-+  await transaction.commit();
-   \`done\`.split('')
- }
-`),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'moves a commit on a line with others',
-      diff: service(`
- export async function publish(messages) {
-   const transaction = await producer.transaction();
--  try { await transaction.send({ topic: 'orders', messages }); await transaction.commit(); } catch (error) { await transaction.abort().catch(() => {}); throw error; }
-+  try { await transaction.send({ topic: 'orders', messages }); } catch (error) { await transaction.abort().catch(() => {}); throw error; }
-+  await transaction.commit();
- }
-`),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'moves a returned commit, indented with tabs',
+      name: 'skips the abort after a returned commit, indented with tabs',
       diff: service(`
  export async function publish(messages) {
  	const transaction = await producer.transaction();
  	try {
  		await transaction.send({ topic: 'orders', messages });
--		return await transaction.commit();
+ 		return await transaction.commit();
  	} catch (error) {
- 		await transaction.abort().catch(() => {});
+-		await transaction.abort().catch(() => {});
++		if (transaction.isActive()) {
++			await transaction.abort().catch(() => {});
++		}
  		throw error;
  	}
-+	return await transaction.commit();
  }
 `),
       errors: [
@@ -245,8 +145,8 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           messageId: 'ended',
           suggestions: [
             {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
@@ -271,7 +171,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'inDoubt', suggestions: [] }],
     },
     {
-      name: 'keeps the commit in a try whose catch does more than abort',
+      name: 'skips the abort in a catch that does more than abort',
       diff: service(`
  export async function publish(messages, database) {
    const transaction = await producer.transaction();
@@ -295,14 +195,14 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
       ],
     },
     {
-      name: 'keeps the commit in a try whose catch returns the error',
+      name: 'skips the abort in a catch that returns the error',
       diff: kafkajs(`
  export async function publish(messages) {
    const transaction = await new Kafka({}).producer({ transactionalId: 'own' }).transaction();
@@ -322,7 +222,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+            },
+          ],
         },
       ],
     },
@@ -350,45 +255,14 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
       ],
     },
     {
-      name: 'does not move the commit away from a resource that its try disposes of',
-      diff: service(`
- export async function publish(messages, locks) {
-   const transaction = await producer.transaction();
-   try {
-     await transaction.send({ topic: 'orders', messages });
-     await transaction.commit();
-     using lock = locks.take();
-     console.info(lock);
-   } catch (error) {
--    await transaction.abort().catch(() => {});
-+    if (transaction.isActive()) {
-+      await transaction.abort().catch(() => {});
-+    }
-     throw error;
-   }
- }
-`),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'keeps the commit in a try whose catch wraps the error',
+      name: 'skips the abort in a catch that wraps the error',
       diff: service(`
  export async function publish(messages) {
    const transaction = await producer.transaction();
@@ -410,130 +284,25 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
       ],
     },
     {
-      name: 'also rethrows where the catch does not leave',
+      name: 'skips the abort in a catch without a parameter',
       diff: service(`
  export async function publish(messages) {
    const transaction = await producer.transaction();
    try {
      await transaction.send({ topic: 'orders', messages });
      await transaction.commit();
--  } catch {
--    await transaction.abort().catch(() => {});
-+  } catch (error) {
-+    if (transaction.isActive()) {
-+      await transaction.abort().catch(() => {});
-+    }
-+    throw error;
-   }
- }
-`),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActiveAndRethrow',
-              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'suggests that for unknown callers',
-      diff: relayed(
-        kafkajs(`
- export async function publish(messages) {
-   const transaction = await new Kafka({}).producer({ transactionalId: 'own' }).transaction();
-   try {
-     await transaction.send({ topic: 'orders', messages });
-     await transaction.commit();
--  } catch {
--    await transaction.abort().catch(() => {});
-+  } catch (error) {
-+    if (transaction.isActive()) {
-+      await transaction.abort().catch(() => {});
-+    }
-+    throw error;
-   }
- }
-`),
-      ),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActiveAndRethrow',
-              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'mends a whole handler of a client that resumes a commit',
-      diff: relayed(
-        confluent(`
- export async function publish(record) {
-   const transaction = await producer.transaction();
-+  let canAbort = true;
-   try {
-     await transaction.send(record);
--    await transaction.commit();
-+    canAbort = false;
-+    await transaction.commit().catch((commitError: Error) => {
-+      if (commitError.name === 'KafkaJSTimeout') {
-+        return transaction.commit();
-+      }
-+      canAbort = true;
-+      throw commitError;
-+    });
-   } catch (error) {
--    await transaction.abort().catch(() => {});
-+    if (canAbort) {
-+      await transaction.abort().catch(() => {});
-+    }
-+    throw error;
-   }
- }
-`),
-      ),
-      errors: [
-        {
-          messageId: 'inDoubt',
-          suggestions: [
-            {
-              messageId: 'resumeAndRethrow',
-              desc: 'Commit again after a timeout, do not abort a commit that has timed out, and rethrow `error`. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'does not move the commit where a variable would go out of scope',
-      diff: service(`
- export async function publish(orders) {
-   const transaction = await producer.transaction();
-   try {
-     const count = orders.length;
-     await transaction.send({ topic: 'orders', messages: orders });
-     await transaction.commit();
-     return count;
-   } catch (error) {
+   } catch {
 -    await transaction.abort().catch(() => {});
 +    if (transaction.isActive()) {
 +      await transaction.abort().catch(() => {});
 +    }
-     throw error;
    }
  }
 `),
@@ -543,47 +312,14 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
       ],
     },
     {
-      name: 'does not move the commit where a name would be captured',
-      diff: service(`
- const total = 0;
- export async function publish(orders) {
-   const transaction = await producer.transaction();
-   try {
-     await transaction.send({ topic: 'orders', messages: orders });
-     await transaction.commit();
-     const total = orders.length;
-     console.info(total);
-   } catch (error) {
--    await transaction.abort().catch(() => {});
-+    if (transaction.isActive()) {
-+      await transaction.abort().catch(() => {});
-+    }
-     throw error;
-   }
-   return total;
- }
-`),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'does not move the commit where a finally would then run before it',
+      name: 'skips the abort before a finally',
       diff: service(`
  export async function publish(messages, lock) {
    const transaction = await producer.transaction();
@@ -607,7 +343,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
@@ -633,24 +369,6 @@ export async function finish(transaction) {
     {
       name: 'offers nothing for an abort and a log after the commit alone',
       // No fix removes the abort from a handler of the commit alone.
-      code: service(`
-export async function finish() {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  try {
-    await own.commit();
-  } catch (error) {
-    // The commit failed.
-    console.error(error);
-    await own.abort();
-    throw error;
-  }
-}
-`),
-      errors: [{ messageId: 'ended' }],
-    },
-    {
-      name: 'offers nothing where the try holds only the commit, and the handler logs',
       code: service(`
 export async function finish() {
   const own = await producer.transaction();
@@ -707,40 +425,18 @@ export async function finish() {
       ],
     },
     {
-      name: 'does not remove an abort that frees the producer after a refused commit',
-      diff: confluent(`
- export async function finish() {
-+  let canAbort = true;
-   try {
--    await producer.commit();
-+    canAbort = false;
-+    await producer.commit().catch((commitError: Error) => {
-+      if (commitError.name === 'KafkaJSTimeout') {
-+        return producer.commit();
-+      }
-+      canAbort = true;
-+      throw commitError;
-+    });
-   } catch (error) {
--    await producer.abort();
-+    if (canAbort) {
-+      await producer.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-+    }
-     throw error;
-   }
- }
+      name: "offers nothing with Confluent's client, whose isActive() stays true",
+      code: confluent(`
+export async function finish() {
+  try {
+    await producer.commit();
+  } catch (error) {
+    await producer.abort();
+    throw error;
+  }
+}
 `),
-      errors: [
-        {
-          messageId: 'inDoubt',
-          suggestions: [
-            {
-              messageId: 'resumeCommit',
-              desc: 'Commit again after a timeout, and do not abort a commit that has timed out. A failure of the abort is then only logged. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'inDoubt', suggestions: [] }],
     },
     {
       name: 'offers nothing for a handler of a commit that does nothing but abort',
@@ -794,7 +490,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },
@@ -823,7 +519,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
             },
           ],
         },

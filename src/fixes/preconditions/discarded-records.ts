@@ -4,26 +4,19 @@
  *
  *   try { await publish(message); } finally { channel.ack(message); }
  *
- * Callers are not judged: any caller of the transaction's function may do that. Verification finds the
- * handlers that catch the failure and continue.
+ * Any caller may do that too, so the autofix that removes a resend needs a function that nothing calls.
  */
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isProcessExit } from '../../support/syntax/exits.js';
 import { declaredFunction } from '../../support/syntax/function-references.js';
-import { hasType, isFunction, isLoop, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import {
-  discardOf,
-  isChainCall,
-  nextInChain,
-  rejectionHandlerOf,
-} from '../../support/syntax/promise-chain.js';
+import { hasType, isFunction, isLoop } from '../../support/syntax/node-kinds.js';
+import { nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
 import { calledMethod } from '../../support/syntax/static-name.js';
 import { childrenOf } from '../../support/syntax/walk.js';
-import { operationsIn } from '../calls.js';
 import type { FixContext, Source } from '../candidate.js';
 import { effectsOf, type Effect } from '../effects.js';
-import { isCalledOnlyByName, mentionsOf } from './possible-callers.js';
+import { isCalledOnlyByName, mayBeCalledByOtherFile, namesakesOf } from './possible-callers.js';
 import { mayConsumeIterable } from './iteration.js';
 import { managesProducer } from './producers.js';
 
@@ -83,16 +76,6 @@ const mayContinueAfterFailure = (node: TSESTree.Node, inner: TSESTree.Node): boo
 /** A name whose function was not found, as in `.finally(ack)`, stands for unknown code. */
 const isUnknownCallback = (code: TSESTree.Node): boolean => hasType(code, [T.Identifier, T.MemberExpression]);
 
-const isDecorated = (source: Source, fn: FunctionNode): boolean =>
-  childrenOf(fn.parent, source.visitorKeys).some(({ type }) => type === T.Decorator);
-
-/** The call that runs a function where it is mentioned: `helper(tx)`, or `promise.then(helper)`. */
-function callAt(mention: TSESTree.Node): TSESTree.CallExpression | undefined {
-  const { parent } = mention;
-  if (parent?.type !== T.CallExpression) return undefined;
-  return parent.callee === mention || isChainCall(parent) ? parent : undefined;
-}
-
 /**
  * Whether some code may discard the records, or mark them as done. Any unknown call may be an `ack(message)`
  * or a `queue.pop()`, and any write a `buffer = []`. So may a call that only has a logger's name, such as
@@ -128,51 +111,15 @@ function mayDiscardAround(context: FixContext, call: TSESTree.Node): boolean {
 }
 
 /** Whether the records of a finding's send may be lost once that send is not repeated. */
-export function mayDropFailure(context: FixContext): boolean {
+export function mayDiscardRecords(context: FixContext): boolean {
   const { finding, sourceCode } = context;
-  const mayDiscard = (code: TSESTree.Node): boolean => mayDiscardInput(context, code);
-  const visited = new Set<FunctionNode>();
+  if (mayDiscardAround(context, finding.call) || mayBeCalledByOtherFile(context, finding.node)) return true;
+  const fn = enclosingFunction(finding.call);
+  if (!fn) return false;
 
-  /** Goes from a helper such as `sendWithRetry(tx)` up to the function that begins the transaction. */
-  function mayDropFailureOf(node: TSESTree.Node): boolean {
-    if (mayDiscardAround(context, node)) return true;
-
-    const fn = enclosingFunction(node);
-    if (!fn || visited.has(fn)) return false;
-    visited.add(fn);
-
-    // `function publish(messages = buffer.splice(0))`
-    if (fn.params.some(mayDiscard)) return true;
-    return callerMayDropFailureOf(fn);
-  }
-
-  function callerMayDropFailureOf(fn: FunctionNode): boolean {
-    // A decorator counts as a caller.
-    if (isDecorated(sourceCode, fn)) return true;
-
-    const mentions = mentionsOf(sourceCode, fn);
-    // `table[kind](pending.pop())` calls a function without mentioning it.
-    if (mentions.length === 0) return !isCalledOnlyByName(sourceCode, fn);
-
-    // The search ends at the function that begins the transaction: any caller of it may drop the records.
-    if (operationsIn(context, fn).includes('begin')) return true;
-    return mentions.some((mention) => mayDropFailureAt(mention, fn));
-  }
-
-  function mayDropFailureAt(mention: TSESTree.Node, helper: FunctionNode): boolean {
-    const call = callAt(mention);
-    // The helper is stored or passed on, so its callers are unknown.
-    if (!call) return true;
-
-    const isRecursive = contains(helper, call);
-    if (isRecursive) return codeBefore(sourceCode, call).some(mayDiscard);
-
-    const isPromiseIgnored = discardOf(call) !== undefined;
-    return isPromiseIgnored || mayDropFailureOf(call);
-  }
-
-  const { node: retry, call: send } = finding;
-  if (enclosingFunction(send) === enclosingFunction(retry)) return mayDropFailureOf(send);
-  // In `retry(() => tx.send(record))`, the failure leaves the send's function and then the call of `retry`.
-  return mayDiscardAround(context, send) || mayDropFailureOf(retry);
+  // `function publish(messages = buffer.splice(0))`
+  if (fn.params.some((parameter) => mayDiscardInput(context, parameter))) return true;
+  if (namesakesOf(sourceCode, fn).some((name) => declaredFunction(sourceCode, name) === fn)) return true;
+  // `table[kind](pending.pop())` calls a function without mentioning it.
+  return !isCalledOnlyByName(sourceCode, fn);
 }

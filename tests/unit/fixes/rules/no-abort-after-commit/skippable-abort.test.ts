@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { describedMessagesOf } from '../../../../harness/whole-descriptions.js';
-import { confluent, kafkajs } from '../../../../harness/client-preludes.js';
+import { messagesOf } from '../../../../harness/lint.js';
+import { kafkajs } from '../../../../harness/client-preludes.js';
 import { relayed, supervised } from '../../../../harness/fix-preludes.js';
 
 const publishing = (handler: string, called = supervised): string =>
@@ -17,7 +17,7 @@ export async function publish(record, response) {
 
 /** The autofix or first suggestion of each report. */
 const offersIn = (code: string, filename = 'program.js') =>
-  describedMessagesOf(code, filename).map(({ fix, suggestions: [first] = [] }) => {
+  messagesOf(code, filename).map(({ fix, suggestions: [first] = [] }) => {
     const edit = fix ?? first?.fix;
     const output = edit ? code.slice(0, edit.range[0]) + edit.text + code.slice(edit.range[1]) : code;
     return { desc: fix ? 'autofix' : first?.desc, output };
@@ -26,32 +26,27 @@ const offersIn = (code: string, filename = 'program.js') =>
 const GUARD = ".catch((abortError) => console.error('Failed to abort the transaction:', abortError))";
 const SWALLOWING = publishing('console.error(error);\n    await tx.abort();');
 const MENDED = publishing(`console.error(error);
-    if (tx.isActive()) {
-      await tx.abort()${GUARD};
+    if (!tx.isActive()) {
+      throw error;
     }
+    await tx.abort()${GUARD};
     throw error;`);
 
-it('makes one change for both reports of a handler that logs and aborts', () => {
-  const offer = { desc: 'Abort only if `tx.isActive()`, and rethrow `error`.', output: kafkajs(MENDED) };
+/** The program after the suggestions of its reports, the last one first. */
+function mended(code: string): string {
+  const output = offersIn(code).findLast((offer) => offer.output !== code)?.output;
+  return output === undefined ? code : mended(output);
+}
 
-  expect(offersIn(kafkajs(SWALLOWING))).toEqual([offer, offer]);
-  expect(offersIn(offer.output)).toEqual([]);
+it('mends a handler that logs and aborts with the suggestions of its two reports', () => {
+  expect(mended(kafkajs(SWALLOWING))).toBe(kafkajs(MENDED));
+  expect(offersIn(kafkajs(MENDED))).toEqual([]);
 });
 
 it('writes it without semicolons and with CRLF', () => {
   const restyled = (code: string): string => kafkajs(code.replaceAll(';', '').replaceAll('\n', '\r\n'));
 
-  expect(offersIn(restyled(SWALLOWING))[0]?.output).toBe(restyled(MENDED));
-});
-
-it('also resumes the commit with a client that can', () => {
-  const [first, second] = offersIn(confluent(publishing('await tx.abort();', relayed)));
-
-  expect(first?.desc).toBe(
-    'Commit again after a timeout, do not abort a commit that has timed out, and rethrow `error`. A broken producer must still be recreated.',
-  );
-  expect(second).toEqual(first);
-  expect(offersIn(first?.output ?? '')).toEqual([]);
+  expect(mended(restyled(SWALLOWING))).toBe(restyled(MENDED));
 });
 
 it.each([
@@ -84,11 +79,11 @@ it.each([
   expect(offersIn(program(handler)).map(({ output }) => output)).toEqual([program(changed)]);
 });
 
-it('uses a flag where the type of the transaction may lack isActive', () => {
+it('offers nothing where the type of the transaction may lack isActive', () => {
   const code = publishing('console.error(error); await tx.abort(); throw error;');
   const [offer] = offersIn(kafkajs(`interface Unit { abort(): Promise<void> }${code}`), 'program.ts');
 
-  expect(offer?.output).toContain('if (canAbort) { await tx.abort().catch(');
+  expect(offer).toMatchObject({ desc: undefined });
 });
 
 it('does not let an abort that is now awaited skip a rollback', () => {
@@ -102,29 +97,20 @@ it('does not let an abort that is now awaited skip a rollback', () => {
 
   expect(offersIn(program('tx.abort()'))).toEqual([
     {
-      desc: 'Add `await`. Other code can then run during the wait: check that records which it adds are not dropped or sent twice.',
+      desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
       output: program(`await tx.abort()${GUARD}`),
     },
   ]);
 });
 
-it('only suggests a change after which a failed commit throws another error, which a caller may retry', () => {
-  const [offer] = offersIn(
-    kafkajs(publishing("await tx.abort(); throw new Error('Try again', { cause: error });")),
-  );
-
-  expect(offer?.desc).toBe('Abort only if `tx.isActive()`. A failure of the abort is then only logged.');
-});
-
 it.each([
-  ['record.messages.forEach((message) => console.error(message));', /^Abort only if [^ ]+ A failure/],
-  ["console.error('transaction aborted', error);", /still announce an abort/],
-  ['await pageOperator(error);', /now also runs after a failed commit/],
-  ['response.failures += 1;', /now also runs after a failed commit/],
-])('guards only the abort, so that a failed commit reaches %s', (rest, description) => {
+  'record.messages.forEach((message) => console.error(message));',
+  "console.error('transaction aborted', error);",
+  'await pageOperator(error);',
+  'response.failures += 1;',
+])('guards only the abort, so that a failed commit reaches %s', (rest) => {
   const [offer] = offersIn(kafkajs(publishing(`await tx.abort(); ${rest} throw error;`)));
 
-  expect(offer?.desc).toMatch(description);
   expect(offer?.output).toContain(`if (tx.isActive()) { await tx.abort()${GUARD}; } ${rest} throw error;`);
 });
 
@@ -142,7 +128,7 @@ it.each([
   'await tx.abort().catch(console.warn).finally(() => response.end()); throw error;',
   "await Promise.all([tx.abort(), metrics.increment('failures')]); throw error;",
 ])('does not skip an abort on which other code depends: %s', (handler) => {
-  const reports = describedMessagesOf(kafkajs(publishing(handler, (code) => code)), 'program.js');
+  const reports = messagesOf(kafkajs(publishing(handler, (code) => code)), 'program.js');
 
   expect(
     reports.filter(({ ruleId }) => ruleId?.endsWith('after-commit')).map(({ suggestions }) => suggestions),
@@ -156,30 +142,8 @@ it('keeps calling a helper that counts the failure before it aborts', () => {
   expect(offer?.output).toContain("metrics.increment('failures'); if (tx.isActive())");
 });
 
-it('asks for a check if a failed commit then returns a result without its error', () => {
-  const [offer] = offersIn(kafkajs(publishing('await tx.abort(); return false;', (code) => code)));
-
-  expect(offer?.desc).toContain('now also runs after a failed commit');
-});
-
-it('says that a failed commit no longer reaches the alert for a failed abort', () => {
-  const handler = "await tx.abort().catch(() => metrics.increment('pages')); throw error;";
-
-  expect(offersIn(kafkajs(publishing(handler, (code) => code)))[0]?.desc).toContain('metric or alert');
-});
-
 it('gives each new setting a line where the others have one', () => {
   const code = kafkajs(MENDED).replace(/\{ transactionalId.*?\}/, "{\n  transactionalId: 'orders',\n}");
 
   expect(offersIn(code)[0]?.output).toContain("'orders',\n  idempotent: true,\n  maxInFlightRequests: 1,\n}");
-});
-
-it('does not take `send()` for a response by its name alone', () => {
-  const descriptionWith = (call: string): string | undefined =>
-    offersIn(kafkajs(publishing(`await tx.abort(); ${call}; throw error;`)))[0]?.desc;
-
-  expect(descriptionWith('response.send(record)')).toContain('check that nothing then resends');
-  expect(descriptionWith('response.status(500).send(record)')).not.toContain(
-    'check that nothing then resends',
-  );
 });

@@ -1,0 +1,60 @@
+/* What a failure must lead to after a change, for that change to be an autofix. */
+import type { ErrorOutcome, Finding } from '../../analysis/result.js';
+import { contains } from '../../support/syntax/enclosing.js';
+import type { Source } from '../candidate.js';
+import { hasFixProperty } from '../fix-properties.js';
+import { isConsumerCallback } from '../preconditions/consumers.js';
+import { isGivenProducer } from '../preconditions/possible-callers.js';
+import { breakagesOf, type Breakage } from './breakages.js';
+import { errorOutcomesOf, RECOVERED, type Analyses } from './recovery.js';
+
+/** @param sources - The linted file, and the changed one. */
+export function keepsPromiseOfAutofix(
+  finding: Finding,
+  analyses: Analyses,
+  sources: { readonly linted: Source; readonly source: Source },
+): boolean {
+  if (keepsBrokenProducerInConsumer(finding, analyses, sources.source)) return false;
+  if (finding.deadTest) return true; // no error has reached the code that goes
+  if (finding.kind === 'resend') return failsCleanly(finding, analyses, sources.linted);
+  return finding.kind !== 'abort-loop' || endsAsBefore(finding, analyses);
+}
+
+/**
+ * Whether a send that has lost its resend makes the function reject. That must have aborted or recovered, or
+ * leave the producer to the caller that has passed it in.
+ */
+function failsCleanly(finding: Finding, { after, toOld }: Analyses, linted: Source): boolean {
+  const outcomes = errorOutcomesOf(finding, after, toOld);
+  const isSettled = ({ fate, isAborted }: ErrorOutcome): boolean =>
+    isAborted || RECOVERED.includes(fate) || (fate === 'returned' && isGivenProducer(linted, finding.call));
+  return outcomes.length > 0 && outcomes.every((outcome) => outcome.isFailure && isSettled(outcome));
+}
+
+function endingOf({ fate, isFailure }: ErrorOutcome): 'exits' | 'throws' | 'returns' {
+  if (fate === 'exits') return 'exits';
+  return isFailure ? 'throws' : 'returns';
+}
+
+/** Whether, after a failed abort, the function throws, returns or exits only as it could with the retry. */
+function endsAsBefore(finding: Finding, { before, after, toOld }: Analyses): boolean {
+  // With the retry, the function ended by the error of either abort, so both count.
+  const isEitherAbort = ({ operation, call }: ErrorOutcome): boolean =>
+    operation === 'abort' && [finding.call, finding.node].some((code) => contains(code, call));
+  const earlier = before.entryPoints.flatMap(({ outcomes }) => outcomes.filter(isEitherAbort)).map(endingOf);
+  const now = errorOutcomesOf(finding, after, toOld).map(endingOf);
+  return now.length > 0 && now.every((ending) => earlier.includes(ending));
+}
+
+/** Whether a consumer's callback keeps a broken producer, with no report left to say so. */
+function keepsBrokenProducerInConsumer(finding: Finding, { after }: Analyses, source: Source): boolean {
+  const needsRecovery = ({ kind }: Finding): boolean => hasFixProperty(kind, 'needs-recovery');
+  if (!needsRecovery(finding) || after.allFindings.some(needsRecovery)) return false;
+
+  const consumers = after.entryPoints.filter(({ node }) => isConsumerCallback(source, node));
+  const isOfFinding = ({ operation, rows }: Breakage): boolean =>
+    operation === finding.operation && [...finding.rows].some((row) => rows.includes(row));
+  return breakagesOf(consumers, (offset) => offset).some(
+    (breakage) => breakage.fate === 'kept' && isOfFinding(breakage),
+  );
+}

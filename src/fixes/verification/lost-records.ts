@@ -1,0 +1,95 @@
+/*
+ * No fix may turn an outage into lost records. A producer that is stuck loses nothing, because every later
+ * transaction fails too. An added abort or a new producer frees it, and this loop then passes the failed row:
+ *
+ *   for (const row of rows) {
+ *     try { await publish(row); await saveCursor(row.id); } catch (error) { console.error(error); }
+ *   }
+ *
+ * The conditions here hold for every rule and client. They cover the file, and the files that import it.
+ */
+import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.js';
+import { breaksOnFailedSend } from '../../clients/derived-facts.js';
+import { DISCARDS_SEND, REUSES_PRODUCER, SAFE, SKIPS_RECORDS, type Applicability } from '../applicability.js';
+import type { Proposal } from '../candidate.js';
+import type { ToOld } from '../editing/change.js';
+import { errorOutcomesOf, inCallers, type Analyses, type Paths } from './recovery.js';
+
+/** Names what a path does with a failure, or returns undefined if that is of no interest. */
+type Classifier = (outcome: ErrorOutcome) => string | undefined;
+
+const OF_TRANSACTION = ['begin', 'send', 'sendOffsets', 'commit'];
+
+/** How a path that drops a failure makes the next transaction possible. */
+const freesAndDrops: Classifier = ({ operation, isSurfaced, isAborted, fate }) => {
+  if (isSurfaced || !OF_TRANSACTION.includes(operation)) return undefined;
+  if (fate === 'replaced') return 'replaces';
+  return isAborted ? 'aborts' : undefined;
+};
+
+/** After a failed send and an abort, kafkajs and Platformatic reuse the failed send's sequence numbers. */
+const reusesAfterAbort: Classifier = ({ operation, client, isAborted, isReused }) =>
+  operation === 'send' && breaksOnFailedSend(client) && isAborted && isReused ? 'reuses' : undefined;
+
+const anyEnding: Classifier = ({ fate, isAborted, isSurfaced, isFailure }) =>
+  [fate, isAborted, isSurfaced, isFailure].join();
+
+/** One text for each call, error and class. A call is known by its end, which an edit of its callee keeps. */
+function classified({ entryPoints }: Paths, classify: Classifier, toOld: ToOld = (at) => at): string[] {
+  return entryPoints
+    .flatMap(({ outcomes }) => outcomes)
+    .flatMap((outcome) => {
+      const { call, operation, rows } = outcome;
+      const name = classify(outcome);
+      const at = toOld(call.range[1] - 1) ?? 'new';
+      return name === undefined ? [] : [...rows].map((row) => `${at} ${operation} ${row} ${name}`);
+    });
+}
+
+const inFile = (analysis: Analysis): Paths => analysis;
+
+/** Whether some error has a class only after the change. */
+function isNew(classify: Classifier, { before, after, toOld }: Analyses, pathsOf: typeof inFile): boolean {
+  const now = classified(pathsOf(after), classify, toOld);
+  const earlier = new Set(now.length > 0 ? classified(pathsOf(before), classify) : []);
+  return now.some((text) => !earlier.has(text));
+}
+
+function safetyOfPaths(
+  { unretried = [] }: Proposal,
+  analyses: Analyses,
+  pathsOf: typeof inFile,
+): Applicability {
+  // Without its resend, a record that the retry delivered takes the path of a failure.
+  const dropsUnretried = unretried
+    .flatMap((finding) => errorOutcomesOf(finding, pathsOf(analyses.after), analyses.toOld))
+    .some(({ isSurfaced }) => !isSurfaced);
+  if (dropsUnretried || isNew(freesAndDrops, analyses, pathsOf)) return SKIPS_RECORDS;
+  return isNew(reusesAfterAbort, analyses, pathsOf) ? REUSES_PRODUCER : SAFE;
+}
+
+/**
+ * Whether a transaction stays open because a handler drops an error that no outcome describes: one of the
+ * application, such as a database's, or one that only type information shows. A route that returns has
+ * answered its request.
+ */
+function dropsOtherError({ kind, failure, detail, isInRoute }: Finding, wasSeen: boolean): boolean {
+  if (kind !== 'left-open' || !failure || (wasSeen && failure !== 'application')) return false;
+  return detail === 'again' || (detail === 'returns' && !isInRoute);
+}
+
+/** Whether a send that the fix moves into a transaction is discarded, as a dead letter before an abort is. */
+const isDiscarded = ({ kind, node }: Finding, { after, toOld }: Analyses): boolean =>
+  kind === 'outside' && after.abortedSends.some(({ range }) => toOld(range[1] - 1) === node.range[1] - 1);
+
+/** @param wasSeen - The findings exist without type information too, which `analyses` lack. */
+export function safetyOfRecords(proposal: Proposal, analyses: Analyses, wasSeen: boolean): Applicability {
+  const { resolves, unretried = [] } = proposal;
+  if (resolves.some((finding) => isDiscarded(finding, analyses))) return DISCARDS_SEND;
+  if (resolves.some((finding) => dropsOtherError(finding, wasSeen))) return SKIPS_RECORDS;
+
+  const ofFile = safetyOfPaths(proposal, analyses, inFile);
+  // The importers are costly to analyse, and see no difference unless some failure ends differently here.
+  const mayConcernCallers = unretried.length > 0 || isNew(anyEnding, analyses, inFile);
+  return ofFile === SAFE && mayConcernCallers ? safetyOfPaths(proposal, analyses, inCallers) : ofFile;
+}
