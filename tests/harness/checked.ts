@@ -26,6 +26,17 @@ export const FIXABLE = KAFKAJS + body(`try { await tx.abort(); } catch { await t
 export const FIXED = KAFKAJS + body('await tx.abort();');
 export const FIXABLE_RULE = 'no-abortable-handling-around-abort';
 
+const adding = (send: string): string => `/** @param {import('kafkajs').Transaction} tx */
+export async function add(tx, record) {
+  ${send}
+}
+`;
+/** Only `--unsafe-fixes` makes this correct, because a wrapper could make its resend run. */
+export const DEAD_RESEND = adding(
+  "try { await tx.send(record); } catch (error) { if (error.code !== 'ETIMEDOUT') throw error; await tx.send(record); }",
+);
+export const SENT_ONCE = adding('await tx.send(record);');
+
 export const read = (folder: string, file: string): string => readFileSync(path.join(folder, file), 'utf8');
 
 export async function checked(folder: string, ...args: string[]): Promise<CheckResult & { code: number }> {

@@ -188,19 +188,21 @@ export async function publish(messages) {
           endColumn: 30,
           suggestions: [
             {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
               output: supervised(
                 kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
   } catch (error) {
-    await transaction.abort();
+    if (transaction.isActive()) {
+      await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+    }
     throw error;
   }
-  await transaction.commit();
 }
 `),
               ),
@@ -305,30 +307,7 @@ export async function finish() {
           column: 62,
           endLine: 6,
           endColumn: 69,
-          suggestions: [
-            {
-              messageId: 'resumeCommit',
-              desc: 'Commit again after a timeout, and do not abort a commit that has timed out. A failure of the abort is then only logged. A broken producer must still be recreated.',
-              output: rdkafka(`
-export async function finish() {
-  let canAbort = true;
-  try {
-    canAbort = false;
-    await commit().catch((commitError: { isRetriable?: boolean; isTxnRequiresAbort?: boolean }) => {
-      if (commitError.isRetriable) {
-        return commit();
-      }
-      canAbort = commitError.isTxnRequiresAbort === true;
-      throw commitError;
-    });
-  } catch (error) {
-    if ((error.isTxnRequiresAbort || error.isRetriable) && canAbort) await abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-    throw error;
-  }
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -351,25 +330,7 @@ export function finish(done) {
           column: 23,
           endLine: 4,
           endColumn: 74,
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `error.isTxnRequiresAbort`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
-              output: rdkafka(`
-export function finish(done) {
-  producer.commitTransaction(10000, (error) => {
-    if (error) {
-      if (!error.isTxnRequiresAbort) {
-        return done(error);
-      }
-      return producer.abortTransaction(10000, () => done(error));
-    }
-    done();
-  });
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -396,34 +357,7 @@ export async function publish(messages) {
           column: 11,
           endLine: 8,
           endColumn: 27,
-          suggestions: [
-            {
-              messageId: 'resumeCommit',
-              desc: 'Commit again after a timeout, and do not abort a commit that has timed out. A failure of the abort is then only logged. A broken producer must still be recreated.',
-              output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  let canAbort = true;
-  try {
-    await producer.send({ topic: 'orders', messages });
-    canAbort = false;
-    await producer.commit().catch((commitError: Error) => {
-      if (commitError.name === 'KafkaJSTimeout') {
-        return producer.commit();
-      }
-      canAbort = true;
-      throw commitError;
-    });
-  } catch (error) {
-    if (canAbort) {
-      await producer.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-    }
-    throw error;
-  }
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -488,8 +422,8 @@ export class Orders {
           endColumn: 39,
           suggestions: [
             {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}
@@ -498,14 +432,16 @@ export class Orders {
     const transaction: Transaction = await producer.transaction();
     try {
       await transaction.send({ topic: 'orders', messages });
+      await transaction.commit();
     } catch (error) {
       await this.rollBack(transaction);
       throw error;
     }
-    await transaction.commit();
   }
   private async rollBack(transaction: Transaction) {
-    await transaction.abort().catch(() => undefined);
+    if (transaction.isActive()) {
+      await transaction.abort().catch(() => undefined);
+    }
   }
 }
 `),

@@ -64,7 +64,7 @@ const reported = (name: string, advice: string, line: number, code: string, outp
       suggestions: [
         {
           messageId: 'switchOff',
-          desc: `Set ${advice.slice(0, advice.indexOf(' in '))}. Check that you commit the offsets of every topic, including records that need no transaction.`,
+          desc: `Set ${advice.slice(0, advice.indexOf(' in '))}. Records are duplicated after a restart unless you commit the offsets of every topic and record.`,
           output,
         },
       ],

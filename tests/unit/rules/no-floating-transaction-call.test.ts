@@ -296,8 +296,8 @@ export async function publish(batches) {
 
           suggestions: [
             {
-              messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              messageId: 'loop',
+              desc: 'Replace `forEach` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
               output: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
@@ -332,8 +332,8 @@ export async function publish(batches) {
           endColumn: 60,
           suggestions: [
             {
-              messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              messageId: 'loop',
+              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
               output: platformatic(`
 export async function publish(batches) {
   const transaction = await producer.beginTransaction();

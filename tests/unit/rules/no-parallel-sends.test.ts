@@ -41,9 +41,7 @@ const invalid = (name: string, body: string, suggested?: string) => ({
           : [
               {
                 messageId: 'inTurn',
-                desc: suggested.includes('for (')
-                  ? 'Await each send before the next. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.'
-                  : 'Await each send before the next.',
+                desc: 'Await each send before the next. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
                 output: kafkajs(publishing(suggested)),
               },
             ],

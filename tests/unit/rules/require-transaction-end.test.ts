@@ -240,27 +240,7 @@ export async function publish(batches) {
           column: 31,
           endLine: 4,
           endColumn: 58,
-          suggestions: [
-            {
-              messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
-              output: platformatic(`
-export async function publish(batches) {
-  for (const messages of batches) {
-    const transaction = await producer.beginTransaction();
-    try {
-      await transaction.send({ messages });
-    } catch (error) {
-      console.warn(error);
-      await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-      continue;
-    }
-    await transaction.commit();
-  }
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -336,28 +316,7 @@ export async function publish(order) {
           column: 29,
           endLine: 3,
           endColumn: 56,
-          suggestions: [
-            {
-              messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
-              output: platformatic(`
-export async function publish(order) {
-  const transaction = await producer.beginTransaction();
-  if (order.isDraft) {
-    await transaction.abort();
-    return;
-  }
-  try {
-    if (!order.id) throw new TypeError('no id');
-  } catch {
-    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-    return;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },

@@ -20,7 +20,7 @@ import { lastNameOf } from '../../../support/syntax/static-name.js';
 import { isCalled } from '../../../support/syntax/usage.js';
 import { nodesIn, someNode } from '../../../support/syntax/walk.js';
 import { directOperationsAt, reaches } from '../../calls.js';
-import type { FixContext, Source } from '../../candidate.js';
+import { clientOf, type FixContext, type Source } from '../../candidate.js';
 import { awaitingStatement, statementsAfter } from '../../editing/statements.js';
 import { doesOnly, PASSIVE } from '../../effects.js';
 import { isUnguarded } from '../../preconditions/handlers.js';
@@ -84,9 +84,10 @@ const hidesIsActive = oncePer((source: Source): boolean =>
 
 /** The `tx.isActive()` for `tx.abort()`, if that is false after a failed commit. */
 function activeTestOf(context: FixContext, abort: TSESTree.Node): string | undefined {
-  const { finding, sourceCode } = context;
-  // Confluent's `isActive()` stays true, so the code must show that the client is kafkajs.
-  if (!profileOf(finding.client).behaviour.stuckAfterFailedEnd || hidesIsActive(sourceCode)) return undefined;
+  const { sourceCode } = context;
+  // Confluent's `isActive()` stays true, so the client must be kafkajs.
+  if (!profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd || hidesIsActive(sourceCode))
+    return undefined;
   // A helper in another file has no `isActive()`.
   if (abort.type !== T.CallExpression || directOperationsAt(context, abort).size === 0) return undefined;
 

@@ -8,6 +8,7 @@ import plugin from '../../../../src/index.js';
 import {
   checked,
   CORRECT,
+  DEAD_RESEND,
   FIXABLE,
   FIXABLE_RULE,
   FIXED,
@@ -32,11 +33,11 @@ describe('kafka-transactions check', () => {
       '  6 │ tx.commit();',
       '    │ ^^^^^^^^^^^',
       '  help: Await it.',
-      '  unsafe fix: Add `await`.',
+      '  editor fix: Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
       '',
       `To read about a rule: kafka-transactions rule ${RULE}`,
       '',
-      '1 error, 1 fixable with --fix --unsafe-fixes.',
+      '1 error.',
       'Checked 2 transactions in 2 of 3 source files, with kafkajs. Skipped 1 test file. Preset: strict.',
       '',
     ]);
@@ -110,15 +111,15 @@ describe('kafka-transactions check', () => {
       'tx.commit();',
       `tx.commit(); // eslint-disable-line promise/none, kafka-transactions/${RULE}`,
     );
-    const folder = project({ 'a.js': others + disabled, 'b.js': others + FLOATING });
+    const folder = project({ 'a.js': others + disabled, 'b.js': others + FIXABLE });
 
-    expect(placesIn(await checked(folder))).toEqual([`b.js:6 ${RULE}`]);
+    expect(placesIn(await checked(folder))).toEqual([`b.js:6 ${FIXABLE_RULE}`]);
     expect(await checked(folder, '--fix', '--unsafe-fixes')).toMatchObject({
       code: 0,
       fixed: ['b.js'],
       suppressed: 1,
     });
-    expect(read(folder, 'b.js')).toBe(others + CORRECT);
+    expect(read(folder, 'b.js')).toBe(others + FIXED);
   });
 
   it('runs strict unless --preset says otherwise', async () => {
@@ -316,7 +317,7 @@ describe('the formats of check', () => {
     'map .',
     'explain ::notice::a.js',
   ])('%s prints nothing that a CI runner would execute', async (command) => {
-    const text = FLOATING.replace('commit();', 'commit(); /* ##[error] ##vso[task.complete]\n::error::x */');
+    const text = DEAD_RESEND.replace('record) {', '$& /* ##[error] ##vso[task.complete]\n::error::x */');
     const { out, err } = await invoked(
       command.split(' '),
       project({ '::notice::a.js': text, '::error::b.js': `${text}}` }),

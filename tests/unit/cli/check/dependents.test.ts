@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST } from '../../../harness/linted-project.js';
-import { checked, FLOATING } from '../../../harness/checked.js';
+import { checked, DEAD_RESEND, FLOATING, SENT_ONCE } from '../../../harness/checked.js';
 import { invoked } from '../../../harness/invoked.js';
 import { project } from '../../../harness/temporary-project.js';
 
@@ -91,8 +91,7 @@ describe('check --dependents', () => {
   });
 
   it('fixes only the given files', async () => {
-    // Awaiting the last send of a function is only an editor fix.
-    const text = FILES['caller.js'].replace('tx.send(record);', '$& await tx.send(summary);');
+    const text = `${FILES['caller.js']}\n${DEAD_RESEND}`;
     const cwd = project({ ...FILES, 'caller.js': text });
     const afterFixing = async (file: string): Promise<string> => {
       await invoked(['check', '--dependents', '--fix', '--unsafe-fixes', file], cwd);
@@ -100,7 +99,7 @@ describe('check --dependents', () => {
     };
 
     expect(await afterFixing('kafka.js')).toBe(text);
-    expect(await afterFixing('caller.js')).toContain('await tx.send(record)');
+    expect(await afterFixing('caller.js')).toContain(SENT_ONCE);
   });
 });
 

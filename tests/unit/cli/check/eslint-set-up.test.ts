@@ -10,10 +10,12 @@ import { presets } from '../../../../src/presets.js';
 import {
   checked,
   CORRECT,
+  DEAD_RESEND,
   FIXABLE,
   FIXABLE_RULE,
   FIXED,
   FLOATING,
+  KAFKAJS,
   placesIn,
   read,
   RULE,
@@ -210,10 +212,10 @@ describe('--fix in a hook, with a baseline', () => {
   });
 
   it('fixes a new error beside a recorded one, whose suggestion it does not take', async () => {
-    const folder = setUp(FLOATING + added(FIXABLE), RULE);
+    const folder = setUp(KAFKAJS + DEAD_RESEND + added(FIXABLE), 'no-transactional-send-retry');
 
     expect(await checked(folder, ...HOOK, '--unsafe-fixes')).toMatchObject({ code: 0, baselined: 1 });
-    expect(read(folder, 'a.js')).toBe(FLOATING + added(FIXED));
+    expect(read(folder, 'a.js')).toBe(KAFKAJS + DEAD_RESEND + added(FIXED));
   });
 
   it('reports an old and a new error of one rule, if the fixes would free the entry', async () => {

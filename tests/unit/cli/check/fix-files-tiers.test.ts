@@ -50,7 +50,7 @@ it('says why a report has no change', async () => {
   expect((await invoked(['check'], folder)).out).toContain(`no fix: ${noFixReason}\n`);
 });
 
-it('leaves it to the user to replace a kept producer, also with --unsafe-fixes', async () => {
+it('leaves it to the user to replace a kept producer, and notes it once the suggestion is applied', async () => {
   const code = `${HEAD}export class Orders {
   producer = kafka.producer(CREATE);
   async publish(record) {
@@ -66,17 +66,15 @@ it('leaves it to the user to replace a kept producer, also with --unsafe-fixes',
   }
 }
 `;
-  const [safe, unsafe] = [project({ 'a.js': code }), project({ 'a.js': code })];
+  const { reports, fixed } = await checked(project({ 'a.js': code }), '--fix', '--unsafe-fixes');
+  const { range = [0, 0], text = '' } = reports[0]?.suggestions[0] ?? {};
+  const edited = code.slice(0, range[0]) + text + code.slice(range[1]);
 
-  expect(await checked(safe, '--fix')).toMatchObject({
-    reports: [{ rule: 'no-abort-after-commit' }],
-    fixed: [],
-  });
-  expect(await checked(unsafe, '--fix', '--unsafe-fixes')).toMatchObject({
+  expect([reports.map(({ rule }) => rule), fixed]).toEqual([['no-abort-after-commit'], []]);
+  expect(await checked(project({ 'a.js': edited }))).toMatchObject({
     reports: [],
     notes: expect.arrayContaining([expect.objectContaining({ kind: 'kept-producer' })]) as unknown,
   });
-  expect(read(unsafe, 'a.js').match(/kafka\.producer\(/g)).toHaveLength(1);
 });
 
 it('notes an injected producer, whether or not a caller is seen to keep it', async () => {

@@ -3,12 +3,17 @@ import { chmodSync, lstatSync, readdirSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT, FIXABLE, FIXABLE_RULE, FIXED, read } from '../../../harness/checked.js';
+import {
+  checked,
+  DEAD_RESEND,
+  FIXABLE,
+  FIXABLE_RULE,
+  FIXED,
+  read,
+  SENT_ONCE,
+} from '../../../harness/checked.js';
 import { invoked } from '../../../harness/invoked.js';
 import { project } from '../../../harness/temporary-project.js';
-
-/** One mistake, which has only suggestions. */
-const SWALLOWED = `${CORRECT.replace('process.exit(1)', 'console.error(error)').replace('export ', '')}await publish();\n`;
 
 describe('check --fix', () => {
   it('keeps the mode of a file, and a link to it', async () => {
@@ -80,20 +85,22 @@ describe('check --fix', () => {
   });
 
   it('takes suggestions only with --unsafe-fixes, and says what is left to do', async () => {
-    const folder = project({ 'a.js': `\uFEFF${SWALLOWED}`, 'b.js': FIXABLE });
+    const folder = project({ 'a.js': `\uFEFF${DEAD_RESEND}`, 'b.js': FIXABLE });
 
     expect((await invoked(['check', '--unsafe-fixes'], folder)).out).toContain(
       '2 errors, 1 fixable with --fix, 1 more with --fix --unsafe-fixes.',
     );
     expect((await checked(folder, '--fix')).fixed).toEqual(['b.js']);
     expect((await invoked(['check', '--diff', '--unsafe-fixes'], folder)).err).toContain(
-      'Unsafe fix in the patch: Rethrow `error`.',
+      'Unsafe fix in the patch: Remove the check and its branch.',
     );
     const { code, notes } = await checked(folder, '--fix', '--unsafe-fixes');
 
     expect(code).toBe(0);
-    expect(notes[0]?.message).toBe('Applied an unsafe fix: Rethrow `error`. An error then ends the script.');
-    expect(read(folder, 'a.js')).toBe(`\uFEFF${SWALLOWED.replace('(error);', '(error);\n    throw error;')}`);
+    expect(notes[0]?.message).toBe(
+      'Applied an unsafe fix: Remove the check and its branch. Records can be lost, or a recovery skipped, if your client or a wrapper does raise that error.',
+    );
+    expect(read(folder, 'a.js')).toBe(`\uFEFF${SENT_ONCE}`);
     expect((await checked(folder, '--fix', '--unsafe-fixes')).fixed).toEqual([]);
   });
 });
@@ -101,7 +108,7 @@ describe('check --fix', () => {
 it('check --diff writes nothing, and its patch does what --fix does', async () => {
   const files = {
     'src/a b.js': FIXABLE.replaceAll('\n', '\r\n').replaceAll('  ', '\t'),
-    'é.js': SWALLOWED.trim(),
+    'é.js': DEAD_RESEND.trim(),
   };
   const [patched, fixed] = [project(files), project(files)];
   const textsIn = (folder: string): string[] => Object.keys(files).map((name) => read(folder, name));

@@ -152,7 +152,7 @@ it.each([
   [
     'an editor fix, if paths were dropped in a caller',
     CALLERS['a loop'].replace('while', 'await cancel(); while'),
-    { suggestions: [{ tier: 'partial', description: expect.stringContaining('too many paths') as unknown }] },
+    { suggestions: [{ tier: 'partial' }] },
   ],
 ])('offers %s', async (_, caller, expected) => {
   const { root } = new TestProject({

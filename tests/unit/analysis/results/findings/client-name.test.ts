@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checked, read } from '../../../../harness/checked.js';
+import { checked } from '../../../../harness/checked.js';
 import { project } from '../../../../harness/temporary-project.js';
 
 describe('where the code does not tell the client', () => {
@@ -16,22 +16,21 @@ describe('where the code does not tell the client', () => {
 }`;
   const CONFLUENT = '@confluentinc/kafka-javascript';
 
-  async function fixedWith(...clients: string[]): Promise<string> {
+  async function suggestionsWith(...clients: string[]): Promise<string[]> {
     const dependencies = Object.fromEntries(clients.map((name) => [name, '*']));
-    const cwd = project({ 'a.js': code, 'package.json': JSON.stringify({ dependencies }) });
-    const { reports, fixed } = await checked(cwd, '--fix', '--unsafe-fixes');
-    expect(reports).toHaveLength(1 - fixed.length);
-    return read(cwd, 'a.js');
+    const { reports } = await checked(
+      project({ 'a.js': code, 'package.json': JSON.stringify({ dependencies }) }),
+    );
+    expect(reports).toHaveLength(1);
+    return reports.flatMap(({ suggestions }) => suggestions.map(({ text }) => text));
   }
 
   it('writes for the only one that package.json names', async () => {
-    expect(await fixedWith('kafkajs')).toMatch(
-      /canAbort = false;\s+await tx\.commit\(\);[^]*if \(canAbort\) \{/,
-    );
-    expect(await fixedWith(CONFLUENT)).toContain("if (commitError.name === 'KafkaJSTimeout') {");
+    expect(await suggestionsWith('kafkajs')).toEqual([expect.stringContaining('if (tx.isActive()) {')]);
+    expect(await suggestionsWith(CONFLUENT)).toEqual([]);
   });
 
   it('writes nothing if it names none or two', async () => {
-    expect([await fixedWith(), await fixedWith('kafkajs', CONFLUENT)]).toEqual([code, code]);
+    expect([await suggestionsWith(), await suggestionsWith('kafkajs', CONFLUENT)]).toEqual([[], []]);
   });
 });
