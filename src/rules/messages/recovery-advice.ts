@@ -49,10 +49,8 @@ export function keepsProducerAfterAbort(situation: Situation): boolean {
 }
 
 /** librdkafka can lose its next record after an abort that has discarded a record which was still queued. */
-export function mayLoseRecordAfterAbort({ client }: Situation): boolean {
-  const { commitFlushes, followsKipHandling } = profileOf(client).behaviour;
-  return commitFlushes && !followsKipHandling;
-}
+export const mayLoseRecordAfterAbort = ({ client }: Situation): boolean =>
+  profileOf(client).behaviour.losesRecordAfterAbort === true;
 
 /** An overlapping call fails to begin, and its handler would then close the producer under the first call. */
 function noOverlapAdvice({ client, timerOverlap, hasUnreportedOverlap }: Situation): Advice | undefined {
