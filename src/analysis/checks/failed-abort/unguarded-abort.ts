@@ -167,7 +167,10 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
       if (operation === 'begin') {
         for (const { abort } of state.errors) if (abort) retried.add(abort);
       } else if (operation === 'abort' && !handlers.get(site)) {
-        handlers.set(site, state.errors[0]?.origins[0]?.handler);
+        handlers.set(
+          site,
+          state.errors.findLast(({ table }) => table?.operation !== 'abort')?.origins[0]?.handler,
+        );
       }
     },
     exit(exit) {

@@ -8,7 +8,6 @@ import { appendTo } from '../../../../support/multimap.js';
 import { has, Status, type ErrorOrigin, type ErrorRecord, type Reaction } from '../../../domain/errors.js';
 import { isWithin, type Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import { nameIn } from '../../../domain/values.js';
 import { overlap } from '../../../domain/variants.js';
 import { errorsIn } from '../../../engine/errors/error-flow.js';
 import { reactionsTo } from '../../../engine/errors/reactions.js';
@@ -67,23 +66,22 @@ export class RefusedAborts implements Observer {
     return this.#aborted.get(error.abort)?.some(({ reactions }) => reactions.includes(effect));
   }
 
-  /** Whether the refusal leads to an unknown call, a flag or a result: `tx.abort().catch(onFatal)`. */
+  /** Whether only the refusal leads to an unknown call, a flag or a result: `tx.abort().catch(onFatal)`. */
   #hasOwnEffect(refusal: Refusal): boolean {
     const { abortError } = refusal;
     return abortError.origins.every((origin) =>
-      reactionsTo(this.interpreter, origin).some(
-        (effect) =>
-          (isGuarded(abortError) && origin.handler !== undefined && isWithin(effect.site, origin.handler)) ||
-          this.isAlsoAfterSuccess(refusal, effect) === false,
-      ),
+      reactionsTo(this.interpreter, origin).some((effect) => {
+        const isShared = this.isAlsoAfterSuccess(refusal, effect);
+        if (isShared !== undefined) return !isShared;
+        return isGuarded(abortError) && origin.handler !== undefined && isWithin(effect.site, origin.handler);
+      }),
     );
   }
 
-  /** Whether the abort's error is caught and wrapped: `throw new ProducerLost({ cause: abortError })`. */
-  #isWrapped({ abortError, exit }: Refusal): boolean {
-    if (exit?.kind !== 'throw' || nameIn(exit.value, 'error') !== undefined) return false;
-    const isThrown = (errorsIn(this.interpreter, exit.state, [exit.value], 'all') & abortError.bit) !== 0;
-    return isThrown && isGuarded(abortError);
+  /** Whether the program acts on the refusal as a result: `if (!aborted.ok) throw new Exit(aborted.error)`. */
+  #isActedOn({ abortError, exit }: Refusal): boolean {
+    if (exit?.kind !== 'throw' || !has(abortError, Status.Returned)) return false;
+    return (errorsIn(this.interpreter, exit.state, [exit.value], 'all') & abortError.bit) !== 0;
   }
 
   /** Whether a path exits, gives the producer up, or tells other code of the refusal. */
@@ -94,7 +92,7 @@ export class RefusedAborts implements Observer {
       (exit?.kind === 'throw' && exit.entry.kind === 'module') ||
       has(error, Status.ClosedOrReplaced) ||
       this.#hasOwnEffect(refusal) ||
-      this.#isWrapped(refusal) ||
+      this.#isActedOn(refusal) ||
       // A path behind an undecided test may be infeasible: `if (isStopping) return; process.exit(1);`
       abortError.origins.every(({ doubt }) => doubt !== undefined) ||
       this.isRecoverySeen(error, origin)
