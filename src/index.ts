@@ -1,7 +1,7 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
 import { hasOversizedTransaction, isFileSkipped, mayHaveUncheckedTransaction } from './analysis/index.js';
-import { NAMESPACE, optionsOfPreset, presets, typeCheckedPresets, type PresetName } from './presets.js';
+import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './presets.js';
 import { ConfigurationError } from './configuration-error.js';
 import { documentationUrl } from './documentation-url.js';
 import { fingerprint } from './analysis/selection/fingerprint.js';
@@ -79,12 +79,8 @@ const plugin: KafkaTransactions = {
 };
 
 for (const name of Object.keys(presets) as PresetName[]) {
-  const rules: Linter.RulesRecord = { ...presets[name] };
-  for (const [rule, options] of Object.entries(optionsOfPreset(name))) {
-    rules[`${NAMESPACE}/${rule}`] = ['error', ...options];
-  }
   const config = {
-    rules,
+    rules: { ...presets[name] },
     ...(typeCheckedPresets.has(name) ? { settings: { [SETTINGS_KEY]: { types: true } } } : {}),
   };
   plugin.configs[name] = { name: `${NAMESPACE}/${name}`, plugins: { [NAMESPACE]: plugin }, ...config };

@@ -27,18 +27,6 @@ export const presets = {
   'recommended-type-checked': severitiesOf(inRecommended),
 } as const;
 
-/** The options of some rules, by their names without a namespace. */
-export type RuleOptions = Readonly<Record<string, readonly unknown[]>>;
-
-/** A preset's rule options. In `strict`, these two rules are errors, and so may supersede other errors. */
-export const optionsOfPreset = (preset: PresetName): RuleOptions =>
-  preset === 'strict'
-    ? {
-        'no-defunct-producer-reuse': [{ takePrecedence: true }],
-        'no-replay-after-commit': [{ takePrecedence: true }],
-      }
-    : {};
-
 /** The presets that ask the type checker, and so need type information. */
 export const typeCheckedPresets: ReadonlySet<PresetName> = new Set(['recommended-type-checked']);
 

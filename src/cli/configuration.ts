@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { ESLint, Linter } from 'eslint';
 import manifest from '../../package.json' with { type: 'json' };
-import { NAMESPACE, type RuleOptions } from '../presets.js';
+import { NAMESPACE } from '../presets.js';
 import { installedESLint, linterClasses } from '../analysis/project/linter.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import { SETTINGS_KEY, settingsOf } from '../settings.js';
@@ -51,7 +51,6 @@ export interface FileConfig {
   readonly ruleIds: RuleIds;
   /** The plugin's rules that the ESLint configuration turns on, by name. */
   readonly severities: Readonly<Record<string, 'warn' | 'error'>>;
-  readonly options?: RuleOptions;
   /** The plugin's rules that it names, and sets to `off`. */
   readonly turnedOff?: readonly string[];
   /** `--preset eslint`: the file is TypeScript, and ESLint itself has no parser for it. */
@@ -196,9 +195,6 @@ function fileConfigOf(
     noInlineConfig: linterOptions?.noInlineConfig ?? false,
     ruleIds: { prefixes, enabled: [...ids.values()] },
     severities: Object.fromEntries(severities),
-    options: Object.fromEntries(
-      [...named, ...enabled].map(([id, [, ...options]]) => [nameInId(id), options]),
-    ),
     turnedOff: named.flatMap(([id, [level]]) => (level === 0 ? nameInId(id) : [])),
   };
 }

@@ -14,7 +14,6 @@ import { skipReasonOf, usesTypes, type FileContext } from '../analysis/index.js'
 import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../analysis/project/file-system.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
-import type { RuleOptions } from '../presets.js';
 import { relativePath } from '../support/relative-path.js';
 import { withoutTypes, type Configuration, type FileConfig } from './configuration.js';
 import { reasonOf, UsageError } from './usage-error.js';
@@ -61,7 +60,6 @@ export interface RuleSet {
   readonly rules: Readonly<Record<string, Rule.RuleModule>>;
   /** By the name of a rule, without a namespace. */
   readonly severities: Readonly<Record<string, Linter.RuleSeverity>>;
-  readonly options?: RuleOptions | undefined;
   /** Whether to apply the autofixes of a rule. */
   readonly fixes?: (rule: string) => boolean;
 }
@@ -140,7 +138,7 @@ export function reasonNotToParse(file: SourceFile): SkipReason | undefined {
 function lintWith(
   languageOptions: Linter.LanguageOptions,
   file: SourceFile,
-  { rules, severities, options, fixes }: RuleSet,
+  { rules, severities, fixes }: RuleSet,
 ): LintedFile | ReadFailure {
   const { ruleIds, settings, noInlineConfig } = file.config;
   const idOf = (name: string): string => idOfRule(ruleIds, name, (id) => file.text.includes(id));
@@ -162,12 +160,7 @@ function lintWith(
       [CAPTURE]: { rules: { [CAPTURE]: capture } },
     },
     rules: {
-      ...Object.fromEntries(
-        Object.entries(severities).map(([name, severity]) => [
-          idOf(name),
-          [severity, ...(options?.[name] ?? [])],
-        ]),
-      ),
+      ...Object.fromEntries(Object.entries(severities).map(([name, severity]) => [idOf(name), severity])),
       [`${CAPTURE}/${CAPTURE}`]: 'error',
     },
   };

@@ -29,25 +29,6 @@ export interface RuleDocs {
   readonly warnsInStrict?: true;
 }
 
-type Options = readonly [{ readonly takePrecedence?: boolean }?];
-
-/** The part of `meta` that gives a rule the option `takePrecedence`. The `strict` preset sets it. */
-export const PRECEDENCE_OPTION: Pick<Rule['meta'], 'schema' | 'defaultOptions'> = {
-  schema: [
-    {
-      type: 'object',
-      properties: {
-        takePrecedence: {
-          type: 'boolean',
-          description: "Whether a report takes the place of another rule's report on the same mistake.",
-        },
-      },
-      additionalProperties: false,
-    },
-  ],
-  defaultOptions: [{ takePrecedence: false }],
-};
-
 /** A rule's own part: which findings it takes, and what it says of each. */
 export interface RuleParts<
   MessageIds extends string,
@@ -55,7 +36,7 @@ export interface RuleParts<
   FixIds extends FixKind = never,
 > {
   readonly name: string;
-  readonly meta: Partial<Pick<Rule['meta'], 'fixable' | 'schema' | 'defaultOptions'>> & {
+  readonly meta: Partial<Pick<Rule['meta'], 'fixable'>> & {
     readonly docs: RuleDocs;
   };
   readonly messages: Readonly<Record<MessageIds, Wording>>;
@@ -68,7 +49,7 @@ export interface RuleParts<
 }
 
 /** An ESLint rule, with extra members through which the command line gets its findings and their texts. */
-export type Rule = TSESLint.RuleModule<string, Options, RuleDocs> & {
+export type Rule = TSESLint.RuleModule<string, [], RuleDocs> & {
   readonly name: string;
   readonly kinds: readonly FindingKind[];
   /** The message of a finding of these kinds, with its words filled in. */
@@ -118,7 +99,7 @@ export function createRule<
     create(context) {
       if (isFileSkipped(context.sourceCode, context)) return {};
       // Tell the analysis that this rule is on, so that it can choose among the rules that see one mistake.
-      switchOn(kinds, context.sourceCode, context, context.options[0]?.takePrecedence);
+      switchOn(kinds, context.sourceCode, context);
       return {
         'Program:exit'() {
           const { sourceCode } = context;

@@ -85,7 +85,6 @@ export const noConcurrentTransactions = createRule({
     docs: {
       description: 'disallow transactions that can overlap on one producer',
       preset: 'recommended',
-      warnsInRecommended: true,
     },
   },
   messages: {

@@ -11,7 +11,7 @@ export const noConsumerAutoCommit = createRule({
   meta: {
     docs: {
       description: 'disallow auto-commit on a consumer whose offsets are sent to a transaction',
-      preset: 'strict',
+      preset: 'recommended',
     },
   },
   messages: {

@@ -12,7 +12,7 @@ export const noParallelSends = createRule({
   meta: {
     docs: {
       description: 'disallow overlapping sends with a client that then loses records',
-      preset: 'strict',
+      preset: 'recommended',
     },
   },
   messages: {

@@ -4,7 +4,7 @@
  * - checks/replay/redelivery.ts
  * - checks/replay/replay.ts
  */
-import { createRule, PRECEDENCE_OPTION } from './create-rule.js';
+import { createRule } from './create-rule.js';
 import { recoveryAdvice } from './messages/recovery-advice.js';
 import { passErrorOn } from './messages/wording.js';
 import { advice, askingFor, EXIT } from './messages/remedies.js';
@@ -23,9 +23,7 @@ export const noReplayAfterCommit = createRule({
     docs: {
       description: 'disallow resending records in a new transaction after a commit that may have succeeded',
       preset: 'recommended',
-      warnsInRecommended: true,
     },
-    ...PRECEDENCE_OPTION,
   },
   messages: {
     inDoubt: {

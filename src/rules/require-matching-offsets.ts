@@ -28,7 +28,7 @@ export const requireMatchingOffsets = createRule({
   meta: {
     docs: {
       description: 'require a transaction to commit the offsets of exactly the records that it has processed',
-      preset: 'strict',
+      preset: 'recommended',
     },
   },
   messages: {

@@ -53,7 +53,7 @@ export const validOperationOrder = createRule({
   meta: {
     docs: {
       description: 'require operations to be called in an order that the producer accepts',
-      preset: 'strict',
+      preset: 'recommended',
     },
   },
   messages: {

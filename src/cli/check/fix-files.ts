@@ -8,7 +8,6 @@ import type { CheckOptions, CheckRun } from './check-files.js';
 import { replaceFile } from './replace-file.js';
 import { reportOf } from './reports.js';
 import { unsafeFixOf, type Note, type Report } from './result.js';
-import { optionsIn } from './severities.js';
 
 export interface FileChange {
   readonly file: SourceFile;
@@ -29,7 +28,7 @@ const MAX_ROUNDS = 5;
  */
 function changeOf(
   file: SourceFile,
-  { preset, severitiesIn, unsafeFixes, invocation }: CheckOptions,
+  { severitiesIn, unsafeFixes, invocation }: CheckOptions,
   isDryRun: boolean,
   shouldFix: (rule: string) => boolean,
 ): FileChange | string {
@@ -38,7 +37,6 @@ function changeOf(
   const ruleSet = {
     rules: plugin.rules,
     severities: severitiesIn(file),
-    options: optionsIn(file, preset),
     fixes: shouldFix,
   };
   // The ranges of ESLint do not count a byte order mark.

@@ -1,10 +1,9 @@
 /*
  * Of two rules that see one mistake, only the more specific one that is on reports it. So a mistake can be
- * recorded under one rule by `strict`, and be reported under another by `recommended`, or the reverse. This
+ * recorded under one rule, and be reported under another by a run with other rules. This
  * lints a file again with the rules that were recorded.
  */
 import plugin from '../../index.js';
-import { optionsOfPreset } from '../../presets.js';
 import { lintSourceFile } from '../source-file.js';
 import type { CheckedFile } from './check-files.js';
 import type { Report } from './result.js';
@@ -48,10 +47,6 @@ export function lintWithRecordedRules(
   const linted = lintSourceFile(source, {
     rules: plugin.rules,
     severities: Object.fromEntries(rules.map((rule) => [rule, 'error'])),
-    // An entry for a rule that only warns in `recommended` was recorded with the options of `strict`.
-    options: Object.fromEntries(
-      Object.entries(optionsOfPreset('strict')).filter(([rule]) => allowed.has(rule)),
-    ),
   });
   if ('failure' in linted) return undefined;
 

@@ -1,5 +1,5 @@
 /* Which rules a run of `check` turns on in each file. */
-import { optionsOfPreset, presets } from '../../presets.js';
+import { presets } from '../../presets.js';
 import { choice } from '../options.js';
 import { ruleNamed } from '../rule-pages.js';
 import type { RuleSet, SourceFile } from '../source-file.js';
@@ -19,10 +19,6 @@ const byName = (severities: Severities): Severities =>
 export const severitiesOfPreset = (preset: 'strict' | 'recommended'): Severities => byName(presets[preset]);
 
 export const isOn = (severities: Severities, rule: string): boolean => (severities[rule] ?? 'off') !== 'off';
-
-/** As in ESLint, a rule keeps its options when `--rule` changes its severity. */
-export const optionsIn = ({ config }: SourceFile, preset: Preset): RuleSet['options'] =>
-  preset === 'eslint' ? config.options : optionsOfPreset(preset);
 
 /** The advisory rules that the ESLint configuration sets to `off`, which also turns off their notes. */
 const advisoryRulesOffIn = ({ config }: SourceFile): Severities =>

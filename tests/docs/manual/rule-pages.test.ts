@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ADVISORY_RULES } from '../../../src/cli/check/result.js';
 import { RECIPE_PAGES } from '../../../src/cli/recipes.js';
-import { optionsOfPreset } from '../../../src/presets.js';
 import { rules } from '../../../src/rules/index.js';
 import { MAIN_RULES } from '../../harness/main-rules.js';
 import { lint } from '../../harness/lint.js';
@@ -21,7 +20,6 @@ describe.each(withExamples)('the page of %s', (name) => {
     const headings = [...text.matchAll(/^## (.*)/gm)].map(([, heading]) => heading);
     // The page of a main rule keeps its less common cases apart from the first examples.
     const moreCases = MAIN_RULES.includes(name) ? ['More cases'] : [];
-    const options = name in optionsOfPreset('strict') ? ['Options'] : [];
 
     expect(headings).toEqual([
       'Incorrect',
@@ -29,7 +27,7 @@ describe.each(withExamples)('the page of %s', (name) => {
       'Why',
       'Fix',
       ...moreCases,
-      ...options,
+      
       'When not to use it',
     ]);
     expect(blocksUnder(text, 'Incorrect').length).toBeGreaterThan(0);

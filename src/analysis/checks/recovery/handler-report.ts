@@ -6,10 +6,9 @@
  *
  * This check observes no events. defunct-reuse.ts and kept-producer.ts report that next transaction, and
  * findings.ts calls this function to get a second report of the same mistake, at the handler. The user sees
- * only one of the two (see precedence.ts): that of the transaction if `no-defunct-producer-reuse` has the
- * option `takePrecedence`, which `strict` sets, and otherwise that of the handler.
+ * only one of the two (see precedence.ts): that of the transaction, unless `no-defunct-producer-reuse` is off.
  *
- * Reported, in a route, with `recommended`:
+ * Reported, in a route, with that rule off:
  *   try { await transact(record); } catch { res.sendStatus(500); }
  * Accepted:
  *   try { await transact(record); } catch { res.sendStatus(500); process.send('restart'); }

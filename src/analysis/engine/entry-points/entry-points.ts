@@ -297,7 +297,6 @@ export class EntryPoints {
         callee: value,
         receiver: undefined,
         at,
-        isInherited: this.#isTemplate(value),
         ...registration,
       });
       return;

@@ -352,25 +352,13 @@ export class Fates {
   ): SilenceReason | undefined {
     const isSignal = ({ kind, site }: Reaction): boolean => {
       if (kind === 'result') return !ignoresResult;
-      const repeatedEntry = ignoredExitCodesOf(this.interpreter).get(site);
-      if (repeatedEntry && !this.#acceptsExitCode(origin, repeatedEntry)) return false;
+      // `process.exitCode = 1` ends nothing, unless the handler stops the calls too: `clearInterval(timer)`.
+      const isIgnored = ignoredExitCodesOf(this.interpreter).has(site);
+      if (isIgnored && !stoppingCallsOf(this.interpreter).has(origin.site)) return false;
       if (kind !== 'store' || !error) return true;
       return !refillsOf(this.interpreter).has(site) && !this.#signals.returnsLikeSuccess(error, origin);
     };
     return silenceReasonFor(this.interpreter, origin, this.effectsOf(origin).find(isSignal));
-  }
-
-  /** Whether `process.exitCode = 1` excuses the handler itself, although its entry point repeats. */
-  #acceptsExitCode(origin: ErrorOrigin, entry: Entry): boolean {
-    // `process.exitCode = 1; clearInterval(timer);` does end the program with a failure.
-    if (stoppingCallsOf(this.interpreter).has(origin.site)) return true;
-
-    // `no-defunct-producer-reuse` reports the next call instead. But if a base class makes that call, the
-    // subclass can only correct its `onFailure()`.
-    const isReused = this.#uses
-      .after(origin)
-      .some(({ time, kind }) => time === 'next-call' && kind === 'reuses');
-    return isReused && !entry.isInherited;
   }
 
   /** Whether a call can return with this error, and leave no shared state that a success does not. */
