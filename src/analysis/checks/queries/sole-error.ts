@@ -10,7 +10,13 @@ export const soleErrorOfAnyKind = ({ errors }: State): ErrorRecord | undefined =
 
 /** Whether an abort's error is caught before it leaves the handler, as in `await tx.abort().catch(log)`. */
 export const isGuarded = ({ origins }: ErrorRecord): boolean =>
-  origins.every(({ handler, raisedIn }) => handler && (!raisedIn || isWithin(handler, raisedIn)));
+  origins.every(({ site, handler, raisedIn }) => {
+    if (!handler) return false;
+    // An abort outside of a handler, as in a `finally`, must be guarded in its own function.
+    return raisedIn
+      ? isWithin(handler, raisedIn)
+      : handler.chain.some(({ caller }) => caller === site.caller);
+  });
 
 /**
  * The error of a path on which one operation has failed, other than an abort, and nothing else has. An abort

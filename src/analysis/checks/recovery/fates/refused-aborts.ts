@@ -5,7 +5,14 @@
  *   catch (error) { await tx.abort().catch(() => process.exit(1)); throw error; }
  */
 import { appendTo } from '../../../../support/multimap.js';
-import { has, Status, type ErrorOrigin, type ErrorRecord, type Reaction } from '../../../domain/errors.js';
+import {
+  has,
+  MAX_REACTIONS,
+  Status,
+  type ErrorOrigin,
+  type ErrorRecord,
+  type Reaction,
+} from '../../../domain/errors.js';
 import { isWithin, type Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import { overlap } from '../../../domain/variants.js';
@@ -61,9 +68,12 @@ export class RefusedAborts implements Observer {
     return (this.#refusals.get(site) ?? []).filter(({ origin }) => overlap(origin.mask, mask));
   }
 
-  /** Whether a path on which the abort succeeds has this effect too. Undefined if there is no such path. */
+  /** Whether a path on which the abort succeeds has this effect too. Undefined if that is not known. */
   isAlsoAfterSuccess({ error }: Refusal, effect: Reaction): boolean | undefined {
-    return this.#aborted.get(error.abort)?.some(({ reactions }) => reactions.includes(effect));
+    const aborted = this.#aborted.get(error.abort) ?? [];
+    if (aborted.some(({ reactions }) => reactions.includes(effect))) return true;
+    const areAllListed = aborted.every(({ reactions }) => reactions.length < MAX_REACTIONS);
+    return aborted.length > 0 && areAllListed ? false : undefined;
   }
 
   /** Whether only the refusal leads to an unknown call, a flag or a result: `tx.abort().catch(onFatal)`. */
