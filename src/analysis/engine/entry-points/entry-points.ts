@@ -51,7 +51,9 @@ const hasProducerPerCall = (constructor: IrFunction): boolean =>
 function hasOtherCode(interpreter: Interpreter, entry: Entry, others: readonly Entry[]): boolean {
   const functionsOf = (entries: readonly Entry[]): IrFunction[] => {
     const starts = entries.flatMap(({ callee, receiver }) => (receiver ? [callee, receiver] : callee));
-    const parts = reachable(interpreter.values, new State(interpreter.shared), starts, 'all');
+    const { values, shared } = interpreter;
+    const cells = starts.flatMap((start) => (start.kind === 'closure' ? capturedCells(values, start) : []));
+    const parts = reachable(values, new State(shared), [...starts, ...cells], 'all');
     return [...parts].flatMap((part) =>
       part.kind === 'closure' && isRelevant(interpreter, part) ? part.fn : [],
     );
