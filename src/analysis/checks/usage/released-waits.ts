@@ -36,6 +36,8 @@ function mayRelease({ args, code }: Invocation): boolean {
 export class ReleasedWaits {
   /** The waits for the results of each object's methods. Each wait is also listed under its own site. */
   readonly #waits = new Map<Value | string | Site | undefined, Set<Site>>();
+  /** The function that each wait is for. To call it again, as in a loop, releases nothing. */
+  readonly #callees = new Map<Site, Value | undefined>();
   /** For each wait, the calls that may release it. */
   readonly #releases = new Map<Site, Set<Site>>();
 
@@ -45,6 +47,7 @@ export class ReleasedWaits {
     // `await users.findById(id)` only reads, even if `user.save()` follows.
     const name = callee && (libraryNameOf(callee)?.split(/[.:]/).at(-1) ?? fieldNameOf(callee));
     if (looksLikeReading(name ?? '')) return;
+    this.#callees.set(site, callee);
     addTo(this.#waits, site, site);
     const object = callee && objectOf(callee);
     if (object) addTo(this.#waits, object, site);
@@ -58,7 +61,9 @@ export class ReleasedWaits {
       .map(untyped)
       .flatMap((value) => (value.kind === 'term' && value.op === 'await' ? [value.site] : []));
     for (const key of [objectOf(callee), ...awaits]) {
-      for (const wait of this.#waits.get(key) ?? []) addTo(this.#releases, wait, site);
+      for (const wait of this.#waits.get(key) ?? []) {
+        if (this.#callees.get(wait) !== callee) addTo(this.#releases, wait, site);
+      }
     }
   }
 

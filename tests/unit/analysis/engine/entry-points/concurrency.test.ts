@@ -99,11 +99,11 @@ describe('amqplib', () => {
     expect(messagesOn(`${CHANNEL} await channel.prefetch(${count}); ${CONSUME}`)).toEqual([]);
   });
 
-  it('knownMiss: takes `prefetch(1)` for a limit although `noAck` turns it off', () => {
+  it('overlaps after `prefetch(1)` if `noAck` turns that limit off', () => {
     const consume = "await channel.consume('q', publish, { noAck: true });";
 
     expect(messagesOn(`${CHANNEL} ${consume}`)).toHaveLength(1);
-    expect(messagesOn(`${CHANNEL} await channel.prefetch(1); ${consume}`)).toEqual([]);
+    expect(messagesOn(`${CHANNEL} await channel.prefetch(1); ${consume}`)).toHaveLength(1);
   });
 
   it('does not know the count of a channel that it receives', () => {
