@@ -147,8 +147,14 @@ function verdictOf(
   const isBroken = failed === 'commit' || failed === 'abort' ? breaksOnFailedEnd(id) : false;
   let state: TransactionState | 'open' | 'committed' = isBroken ? 'defunct' : stateAfter(failed, category);
   for (const call of calls) {
-    // librdkafka refuses this abort, which ends the process here.
-    if (state === 'defunct' && call === 'abort' && profileOf(id).behaviour.abortProves.includes('usable')) {
+    // The client refuses this abort, which ends the process here.
+    const refusesAbort = failed === 'commit' || profileOf(id).behaviour.abortProves.includes('not-fenced');
+    if (
+      call === 'abort' &&
+      failed !== 'abort' &&
+      refusesAbort &&
+      (state === 'defunct' || state === 'in-doubt')
+    ) {
       return undefined;
     }
     if (state === 'committed' || (state !== 'open' && !isAccepted(state, call, failed))) return 'wrong';

@@ -115,7 +115,7 @@ describe('a race', () => {
   });
 
   it('can be won by the work after that has handled an error', () => {
-    const work = `const commit = () => transaction.commit().catch(() => transaction.abort()).finally(() => producer.disconnect());
+    const work = `const commit = () => transaction.commit().catch(() => transaction.abort());
     const done = commit().catch(console.error);
     await Promise.race([done, new Promise((_, reject) => setTimeout(() => reject(new Late()), 500))]);
     return;`;

@@ -11,7 +11,7 @@ it.each([
 ])('reports an abort after a commit unless a known caller gets a status: %s', (status, expected) => {
   const code = `async function publish(record) {
       const tx = await producer.transaction();
-      try { await tx.send(record); await tx.commit(); }
+      try { await tx.send(record); await tx.commit(); await audit(record); }
       catch { await tx.abort().catch(() => {}); ${status} }
       finally { await producer.disconnect(); }
     }
@@ -24,12 +24,12 @@ it.each([
   ['await tx.abort().catch(console.warn);', false],
   ['await tx.abort();', true],
 ])(
-  "reports an abort whose error replaces the commit's before a status is returned: %s",
+  'reports an abort whose error replaces the first one before a status is returned: %s',
   (abort, expected) => {
     const code = `export async function publish(record) {
     try {
       const tx = await producer.transaction();
-      try { await tx.send(record); await tx.commit(); } catch (error) { ${abort} throw error; }
+      try { await tx.send(record); await tx.commit(); await audit(record); } catch (error) { ${abort} throw error; }
     } catch { await producer.disconnect(); return 'failed'; }
   }`;
 

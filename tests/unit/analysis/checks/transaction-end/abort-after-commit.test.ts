@@ -21,13 +21,13 @@ export async function relay(records) {
   expect(lint(code, 'relay.js')).toMatchObject([{ line: 9, rule: 'no-abort-after-commit' }]);
 });
 
-describe('a guarded abort after a commit, and a close', () => {
+describe('a guarded abort after a successful commit, and a close', () => {
   const script = (status: string) => `${KAFKAJS}
 export async function seed(messages, response) {
   const producer = make();
   await producer.connect();
   const tx = await producer.transaction();
-  try { await tx.send({ topic: 't', messages }); await tx.commit(); }
+  try { await tx.send({ topic: 't', messages }); await tx.commit(); await audit(messages); }
   catch (error) { ${ABORT} ${status} } ${HERE}
   finally { await producer.disconnect(); }
 }`;

@@ -83,8 +83,8 @@ it('knownMiss: a commit that depends on any other test looks the same', () => {
   expect(countsFor(`${SEND} if (input.isLast) ${COMMIT}`)).toEqual([0, 0, 0]);
 });
 
-it('knownFalse: a `return` after such a commit is taken for an early one', () => {
-  expect(countsFor(`${SEND} if (!input.hasFailed) ${COMMIT} return input.id;`)).toEqual([1, 1, 1]);
+it('accepts a `return` that follows such a commit', () => {
+  expect(countsFor(`${SEND} if (!input.hasFailed) ${COMMIT} return;`)).toEqual([0, 0, 0]);
 });
 
 it('accepts a transaction that spans several calls', () => {
@@ -120,7 +120,7 @@ it.each([
   expect(rulesIn(code).filter((rule) => rule === 'require-transaction-end')).toEqual(expected);
 });
 
-it("knownFalse: Confluent's transaction is its producer, so storing it is not seen to pass it on", () => {
+it("accepts a return after Confluent's transaction, which is its producer, has been stored", () => {
   const code = `import { KafkaJS } from '@confluentinc/kafka-javascript';
     export const producer = new KafkaJS.Kafka({}).producer({ 'transactional.id': 'a' });
     export const pending = new Map();
@@ -131,10 +131,10 @@ it("knownFalse: Confluent's transaction is its producer, so storing it is not se
       await tx.commit();
     }`;
 
-  expect(rulesIn(code)).toContain(RULE);
+  expect(rulesIn(code)).not.toContain(RULE);
 });
 
-it('knownFalse: a function that commits has to abort too, even if its caller does', () => {
+it('accepts a function whose result tells its caller to abort', () => {
   const project = new TestProject({
     'stage.js': PRODUCERS.received(`await producer.beginTransaction(); ${SEND}
       if (!(await verify(input))) return false;
@@ -145,5 +145,5 @@ it('knownFalse: a function that commits has to abort too, even if its caller doe
       }`,
   });
 
-  expect(project.lint('stage.js')).toContain(RULE);
+  expect(project.lint('stage.js')).not.toContain(RULE);
 });

@@ -240,10 +240,11 @@ it('follows a producer that a loop recreates, if a factory promisifies its metho
 });
 
 it('runs a costly main function once, although it is also exported', () => {
-  const main = `async function main() { ${times(150, () => `{ ${TRANSACTION} }`)} ${LATE_ABORT} }
+  const main = `async function main() { ${times(150, () => `{ ${TRANSACTION} }`)}
+      const tx = await producer.transaction(); await tx.commit(); await tx.commit(); }
     await main();`;
   const [called, exported] = [analysed(main), analysed(`export ${main}`)];
 
   expect(exported.budget.spent / called.budget.spent).toBeLessThan(1.1);
-  expect(kindsOf(exported)).toContain('abort-after-commit');
+  expect(kindsOf(exported)).toContain('invalid-order');
 });

@@ -52,7 +52,7 @@ describe('a classifier that returns an enum', () => {
     };
 
     expect(reportsWith('Fatal')).toEqual([]);
-    expect(reportsWith('Abort')).toEqual(['require-application-recoverable-path', 'no-abort-after-commit']);
+    expect(reportsWith('Abort')).toEqual(['require-application-recoverable-path']);
   });
 });
 
@@ -63,7 +63,7 @@ describe("a guard that tells the client's errors by a property", () => {
       try { await work(); await commit(); }
       catch (error) {
         if (${test} && !error.isTxnRequiresAbort) process.exit(1);
-        await abort().catch(() => process.exit(1)); ${HERE}
+        await abort().catch(console.error); ${HERE}
         throw error;
       }
     }`;

@@ -137,24 +137,24 @@ it("accepts the commit of a second consumer, such as a control topic's", () => {
   expect(rulesIn(code)).toEqual([]);
 });
 
-it('knownFalse: a setting that a method of unknown code replaces keeps its first value', () => {
+it('accepts a setting that a method of unknown code replaces', () => {
   const consumer = `new KafkaConsumer((() => {
     const settings = new connection.Properties({ 'enable.auto.commit': 'true' });
     settings.put('enable.auto.commit', 'false');
     return settings;
   })())`;
 
-  expect(copier('acme-kafka', { consumer }).lint('main.js')).toEqual(['no-consumer-auto-commit']);
+  expect(copier('acme-kafka', { consumer }).lint('main.js')).toEqual([]);
 });
 
-it('knownFalse: a consumer that advances only after the commit is asked to rewind', () => {
+it('accepts a consumer that advances only after the commit, and so needs no rewind', () => {
   const changes = { rewind: '', afterCommit: 'consumer.position = records.end;' };
   const poll = "return await sidecar.call('fetch', this.position);";
 
-  expect(copier('./client.js', { ...changes, poll }).lint('main.js')).toEqual(['require-rewind-after-abort']);
+  expect(copier('./client.js', { ...changes, poll }).lint('main.js')).toEqual([]);
 });
 
-it('knownFalse: two calls of a method that tells the mode may have different results', () => {
+it("accepts the consumer's commit in a branch that unknown code chooses", () => {
   const code = `export async function run(producer, consumer, config) {
     const records = await consumer.poll(100);
     if (config.isTransactional()) await producer.beginTransaction();
@@ -166,5 +166,5 @@ it('knownFalse: two calls of a method that tells the mode may have different res
     }
   }`;
 
-  expect(rulesIn(code)).toContain('no-operation-outside-transaction');
+  expect(rulesIn(code)).not.toContain('no-operation-outside-transaction');
 });

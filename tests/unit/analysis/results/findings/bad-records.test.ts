@@ -74,6 +74,6 @@ describe('a route that validates its request inside the `try`', () => {
     ['it is not told to exit', 'const', VALIDATION],
     ['nothing in the `try` validates', 'export const', ''],
   ])('is not told so if %s', (_, declaration, validation) => {
-    expect(messageWith(declaration, validation)).toMatch(/(?:called|own error)\. After any error,/);
+    expect(messageWith(declaration, validation)).toMatch(/(?:commit|from it)\. After any error,/);
   });
 });

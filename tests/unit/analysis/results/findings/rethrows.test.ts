@@ -8,16 +8,16 @@ const RESTART = 'call `process.exit(1)`, and have a supervisor restart the proce
 
 describe('an unguarded abort after a commit', () => {
   const RULE = 'no-abort-after-commit';
-  const ABORT = 'Abort only if the commit has not been called';
+  const CATCH = "Catch the abort's own error";
   const TRANSACTION = `
     const tx = await producer.transaction();
     try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); console.error(error); }`;
   const helpFor = (code: string): string[] =>
-    messageTextsFrom(RULE, code).map((message) => message.slice(message.indexOf(ABORT)));
+    messageTextsFrom(RULE, code).map((message) => message.slice(message.indexOf(CATCH)));
 
   it('is told to rethrow in a function that has a caller', () => {
     expect(helpFor(kafkajs(`export async function publish(record) { ${TRANSACTION} }`))).toEqual([
-      `${ABORT}, catch the abort's own error, and rethrow the first. ${ALWAYS} ${replacementAdvice('disconnect')}`,
+      `${CATCH}, recover from it, and rethrow the first. ${ALWAYS} ${replacementAdvice('disconnect')}`,
     ]);
   });
 
@@ -40,7 +40,7 @@ describe('an unguarded abort after a commit', () => {
     const forTimer = place === 'a timer' ? ' Skip timer ticks during a run.' : '';
 
     expect(helpFor(code)).toEqual([
-      `${ABORT}, and catch the abort's own error. ${ALWAYS} ${replacementAdvice('disconnect')}${forTimer}`,
+      `${CATCH}, and recover from it. ${ALWAYS} ${replacementAdvice('disconnect')}${forTimer}`,
     ]);
   });
 
@@ -48,6 +48,6 @@ describe('an unguarded abort after a commit', () => {
     const code = kafkajs(`const consumer = new Kafka({}).consumer({ groupId: 'g' });
       await consumer.run({ autoCommit: false, async eachMessage() { ${TRANSACTION} } });`);
 
-    expect(helpFor(code)).toEqual([`${ABORT}, and catch the abort's own error. ${ALWAYS} ${RESTART}`]);
+    expect(helpFor(code)).toEqual([`${CATCH}, and recover from it. ${ALWAYS} ${RESTART}`]);
   });
 });

@@ -342,10 +342,10 @@ describe('an abort after a failed commit', () => {
     }
     main().catch(() => process.exit(1));`;
 
-  it('is accepted before an exit only if it is guarded', () => {
+  it('is accepted before an exit, and gets a warning if it is not guarded', () => {
     expect(rulesFor(exiting('await tx.abort().catch(console.warn);'))).toEqual([]);
     expect(rulesFor(exiting('try { await tx.abort(); } catch {}'))).toEqual([]);
-    expect(rulesFor(exiting('await tx.abort();'))).toEqual(['no-abort-after-commit']);
+    expect(rulesFor(exiting('await tx.abort();'))).toEqual(['no-unguarded-abort']);
   });
 });
 

@@ -1,0 +1,61 @@
+import { describe, expect, it } from 'vitest';
+import { TestProject } from '../../../../harness/linted-project.js';
+
+const PUBLISHER = `import { Kafka } from 'kafkajs';
+const kafka = new Kafka({});
+const producer = kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+await producer.connect();
+async function publish(value) {
+  try {
+    const tx = await producer.transaction();
+    await tx.send({ topic: 'orders', messages: [{ value }] });
+    await tx.commit();
+  } catch { process.exit(1); }
+}`;
+
+const MADE = "import { Thing } from 'acme-things'; const it = new Thing();";
+
+const route = (body: string): string =>
+  `import express from 'express'; express().post('/', async ({ body: input }) => { ${body} });`;
+
+const LAYOUTS: Record<string, (body: string) => string> = {
+  'the same file': (body) => `${MADE} ${route(body)}`,
+  'another module': (body) => `import { it } from './store'; ${route(body)}`,
+  'an injection': (body) => `import { Body, Controller, Post } from '@nestjs/common';
+    @Controller() export class Orders {
+      constructor(private readonly it) {}
+      @Post() async create(@Body() input) { ${body.replaceAll(/\bit\b/g, 'this.it')} }
+    }`,
+};
+
+describe.each(Object.entries(LAYOUTS))('an object from %s', (_, layout) => {
+  const isReported = (before: string, after: string): boolean =>
+    new TestProject({
+      'store.ts': `${MADE} export { it };`,
+      'main.ts': `${PUBLISHER} ${layout(`${before} try { await publish(input); } finally { ${after} }`)}`,
+    })
+      .lint('main.ts')
+      .includes('no-concurrent-transactions');
+
+  it.each([
+    ['await it.order.create(input);', ''],
+    ['await it.save(input);', 'await it.update(input);'],
+    ['const work = await it.begin();', 'await work.commit();'],
+    ['const user = await it.findById(input.id);', 'await user.save();'],
+    ["if (!it.isReady) throw new Error('not ready');", 'it.last = input.id;'],
+  ])('is no lock in `%s … %s`', (before, after) => {
+    expect(isReported(before, after)).toBe(true);
+  });
+
+  it.each([
+    ['const leave = await it.enter();', 'leave();'],
+    ['const ticket = await it.enter();', 'ticket.leave();'],
+    ['using ticket = await it.enter();', ''],
+    ['await it.enter();', 'it.leave();'],
+    ['const turn = await it.enter(input.id);', 'it.release(turn);'],
+    ["await it.query('SELECT pg_advisory_lock(7)');", ''],
+    ["if (it.isBusy) throw new Error('busy'); it.isBusy = true;", 'it.isBusy = false;'],
+  ])('is a lock in `%s … %s`', (before, after) => {
+    expect(isReported(before, after)).toBe(false);
+  });
+});

@@ -1,0 +1,76 @@
+import { expect, it } from 'vitest';
+import { rulesIn } from '../../../../harness/lint.js';
+
+const PUBLISHER = `import { Kafka } from 'kafkajs';
+const kafka = new Kafka({});
+const producer = kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+await producer.connect();
+async function publish(value) {
+  try {
+    const tx = await producer.transaction();
+    await tx.send({ topic: 'orders', messages: [{ value }] });
+    await tx.commit();
+  } catch { process.exit(1); }
+}`;
+
+const rulesWith = (code: string): string[] =>
+  rulesIn(
+    `${PUBLISHER}
+    import amqp from 'amqplib';
+    import Queue from 'bull';
+    import { Worker } from 'bullmq';
+    import cron from 'node-cron';
+    import { Process, Processor } from '@nestjs/bull';
+    ${code}`,
+    'main.ts',
+  );
+
+const worker = (name: string): string => `new Worker('${name}', (job) => publish(job.data));`;
+const schedule = (time: string): string => `cron.schedule('${time}', () => publish('report'));`;
+const consume = (name: string, options = '{}'): string =>
+  `await channel.consume('${name}', async (message) => { await publish(message.content); }, ${options});`;
+const channel = (prefetch: string): string =>
+  `const channel = await (await amqp.connect('amqp://mq')).createChannel(); await channel.prefetch(${prefetch});`;
+const named = (concurrency: number): string => `const queue = new Queue('orders');
+  queue.process('a', 1, (job) => publish(job.data));
+  queue.process('b', ${concurrency}, (job) => publish(job.data));`;
+
+it.each([
+  ['two workers', worker('a') + worker('b')],
+  ['a worker and a scheduled job', worker('a') + schedule('* * * * *')],
+  [
+    'a worker and a consumer',
+    `${worker('a')} await kafka.consumer({}).run({ eachMessage: () => publish('a') });`,
+  ],
+  ["Bull's named processors", named(1)],
+  [
+    "NestJS's named processors",
+    `@Processor('orders') export class Orders {
+      @Process('a') async place(job) { await publish(job.data); }
+      @Process('b') async cancel(job) { await publish(job.data); }
+    }`,
+  ],
+  ['two consumers of a channel', channel('1') + consume('a') + consume('b')],
+  ['a consumer without acknowledgements', channel('1') + consume('a', '{ noAck: true }')],
+])('reports %s', (_, code) => {
+  expect(rulesWith(code)).toEqual(['no-concurrent-transactions']);
+});
+
+it.each([
+  ['one worker', worker('a')],
+  ['two modes', `if (process.env.MODE === 'a') ${worker('a')} else ${worker('b')}`],
+  [
+    'two modes beside a worker that does not publish',
+    `new Worker('mail', (job) => mail(job)); if (process.env.MODE === 'a') ${worker('a')} else ${worker('b')}`,
+  ],
+  [
+    'two functions that start one each',
+    `export function a() { ${worker('a')} } export function b() { ${worker('b')} }`,
+  ],
+  ['a worker that follows a closed one', `const first = ${worker('a')} await first.close(); ${worker('b')}`],
+  ['two schedules', schedule('0 2 * * *') + schedule('0 14 * * *')],
+  ['a named processor that adds no concurrency', named(0)],
+  ['a prefetch count for the whole channel', channel('1, true') + consume('a') + consume('b')],
+])('accepts %s', (_, code) => {
+  expect(rulesWith(code)).toEqual([]);
+});
