@@ -10,8 +10,8 @@ export function createTotals({ producer }) {
   const abort = promisify(producer.abortTransaction.bind(producer));
 
   /**
-   * Writes all totals or none. When it rejects, the caller does not write the same ones again: if the commit
-   * failed, they may be there already. The next round's totals contain these.
+   * Writes all totals or none. When it rejects, the caller replaces the producer. It does not write the same
+   * totals again: if the commit failed, they may be there already. The next round's totals contain these.
    *
    * @param {Map<string, number>} totals
    */
