@@ -52,10 +52,14 @@ function mayThrowOtherErrors(context: FixContext): boolean {
 
 /** Whether a fix can rely on a test being never true. */
 export function safetyOfDeadBranch(context: FixContext): Applicability {
-  if (testsUnexpectedCode(context)) return NEEDS_REVIEW;
-  const { handler, mayBeWrapped } = context.finding;
-  if (mayBeWrapped) return UNSEEN_CODE;
-  // Unknown code may use the producer too, as in `await work(producer)`, and throw what the test looks for.
-  if (isHandler(handler) && awaitsUnknownCode(context, attemptOf(handler))) return UNSEEN_CODE;
-  return mayThrowOtherErrors(context) ? UNSEEN_CODE : SAFE;
+  const { analysis, finding } = context;
+  // After `withDeadline(producer)`, the test is probably meant for the errors of that code.
+  const isLent = analysis.sources
+    .flatMap(({ operation, node }) => (operation === 'begin' ? (calledMethod(node)?.receiver ?? []) : []))
+    .some((producer) => isLentOrPatched(context, producer));
+  if (isLent || testsUnexpectedCode(context)) return NEEDS_REVIEW;
+
+  // Unknown code may use the transaction too, as in `await work(tx)`, and throw what the test looks for.
+  const awaitsOther = isHandler(finding.handler) && awaitsUnknownCode(context, attemptOf(finding.handler));
+  return finding.mayBeWrapped || awaitsOther || mayThrowOtherErrors(context) ? UNSEEN_CODE : SAFE;
 }

@@ -1,7 +1,7 @@
 import type { Candidate, FixContext } from '../candidate.js';
 import { rethrown } from '../editing/rethrow.js';
 
-/** Rethrows, so that the record is delivered again. It is not suggested if it uncovers another mistake. */
+/** Rethrows, so that the record is delivered again. */
 export const redelivered = (context: FixContext): Candidate<'rethrow'>[] =>
   rethrown(context, context.finding.node).flatMap(({ messageId, ...candidate }) =>
     messageId === 'rethrow' ? [{ ...candidate, messageId }] : [],

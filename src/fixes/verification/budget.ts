@@ -29,8 +29,7 @@ const stateOf = sideTable<Analysis, FileState>(() => ({
   verifications: new Map(),
 }));
 
-export const isSafe = ({ applicability }: Pick<Verification, 'applicability'>): boolean =>
-  applicability === SAFE;
+export const isSafe = (checked: Option | Verification): boolean => checked.applicability === SAFE;
 
 /** A text that is equal for proposals that make the same change for the same findings. */
 const identityOf = ({ change, resolves, recovery }: Proposal): string =>

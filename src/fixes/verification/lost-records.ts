@@ -46,20 +46,17 @@ function classified({ entryPoints }: Paths, classify: Classifier, toOld: ToOld =
     });
 }
 
-const inFile = (analysis: Analysis): Paths => analysis;
+type PathsOf = (analysis: Analysis) => Paths;
+const inFile: PathsOf = (analysis) => analysis;
 
 /** Whether some error has a class only after the change. */
-function isNew(classify: Classifier, { before, after, toOld }: Analyses, pathsOf: typeof inFile): boolean {
+function isNew(classify: Classifier, { before, after, toOld }: Analyses, pathsOf: PathsOf): boolean {
   const now = classified(pathsOf(after), classify, toOld);
   const earlier = new Set(now.length > 0 ? classified(pathsOf(before), classify) : []);
   return now.some((text) => !earlier.has(text));
 }
 
-function safetyOfPaths(
-  { unretried = [] }: Proposal,
-  analyses: Analyses,
-  pathsOf: typeof inFile,
-): Applicability {
+function safetyOfPaths(unretried: readonly Finding[], analyses: Analyses, pathsOf: PathsOf): Applicability {
   // Without its resend, a record that the retry delivered takes the path of a failure.
   const dropsUnretried = unretried
     .flatMap((finding) => errorOutcomesOf(finding, pathsOf(analyses.after), analyses.toOld))
@@ -88,8 +85,8 @@ export function safetyOfRecords(proposal: Proposal, analyses: Analyses, wasSeen:
   if (resolves.some((finding) => isDiscarded(finding, analyses))) return DISCARDS_SEND;
   if (resolves.some((finding) => dropsOtherError(finding, wasSeen))) return SKIPS_RECORDS;
 
-  const ofFile = safetyOfPaths(proposal, analyses, inFile);
+  const ofFile = safetyOfPaths(unretried, analyses, inFile);
   // The importers are costly to analyse, and see no difference unless some failure ends differently here.
   const mayConcernCallers = unretried.length > 0 || isNew(anyEnding, analyses, inFile);
-  return ofFile === SAFE && mayConcernCallers ? safetyOfPaths(proposal, analyses, inCallers) : ofFile;
+  return ofFile === SAFE && mayConcernCallers ? safetyOfPaths(unretried, analyses, inCallers) : ofFile;
 }

@@ -29,7 +29,7 @@ describe('removing a branch', () => {
       WRAPPER,
     ],
     ['private producer: Producer = instrument(create());', WRAPPER],
-    ['private producer = create(); constructor() { instrument(this); }', WRAPPER],
+    ['private producer = create(); constructor() { instrument(this); }', /^editor: Remove the check/],
     ['private producer = create(); use(other: Producer) { this.producer = other; }', WRAPPER],
   ])('needs to see the producer being created: %s', (member, summary) => {
     const code = `${KAFKAJS}

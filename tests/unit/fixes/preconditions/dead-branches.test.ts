@@ -5,7 +5,8 @@ import { expect, it } from 'vitest';
 import { project } from '../../../harness/temporary-project.js';
 import { offersOf } from '../../../harness/offered.js';
 
-const SUGGESTED = /^unsafe: Remove the check and its branch\.$/;
+const UNSAFE = /^unsafe: Remove the check and its branch\.$/;
+const LEFT_TO_EDITOR = /^editor: Remove the check and its branch\.$/;
 const PATCH = 'export function withDeadline(producer) { producer.transaction = () => globalThis.begin(); }';
 
 function offerFor(settings: string, setUp: string, other = ''): string | undefined {
@@ -35,43 +36,47 @@ it.each(['', 'createPartitioner: Partitioners.LegacyPartitioner', '...DEFAULTS']
 );
 
 it.each([
-  ['a partitioner may throw', 'createPartitioner: byTenant', "import { byTenant } from './other.js';", ''],
-  [
-    'a helper patches the producer',
-    '',
-    "import { withDeadline } from './other.js'; withDeadline(producer);",
-    PATCH,
-  ],
-  [
-    'an importer patches the producer',
-    '',
-    'export { producer };',
-    `import { producer } from './publish.js'; ${PATCH} withDeadline(producer);`,
-  ],
-  ['a package gets the producer', '', "import { withDeadline } from 'deadline'; withDeadline(producer);", ''],
-  ['its settings are imported', '...options', "import { options } from 'deadline';", ''],
-  ['a package gets its settings', '...DEFAULTS', "import { tune } from 'deadline'; tune(DEFAULTS);", ''],
-])('only suggests the removal if %s', (_name, settings, setUp, other) => {
-  expect(offerFor(settings, setUp, other)).toMatch(SUGGESTED);
+  ['a partitioner may throw', 'createPartitioner: byTenant', "import { byTenant } from './other.js';"],
+  ['its settings are imported', '...options', "import { options } from 'deadline';"],
+  ['a package gets its settings', '...DEFAULTS', "import { tune } from 'deadline'; tune(DEFAULTS);"],
+])('makes the removal an unsafe fix if %s', (_name, settings, setUp) => {
+  expect(offerFor(settings, setUp)).toMatch(UNSAFE);
 });
 
 it.each([
-  'withDeadline({ producer, ms: 30 });',
-  'withDeadline([producer]);',
-  'withDeadline(() => producer);',
-  'new withDeadline(producer);',
   'withDeadline(kafka);',
   'withDeadline(Kafka);',
   '[Kafka].forEach(withDeadline);',
   "require('deadline/register');",
   "import 'deadline/register';",
+])('makes the removal an unsafe fix after `%s`', (setUp) => {
+  expect(offerFor('', `import { withDeadline } from 'deadline'; ${setUp}`)).toMatch(UNSAFE);
+});
+
+it.each([
+  ['a helper', "import { withDeadline } from './other.js'; withDeadline(producer);", PATCH],
+  [
+    'an importer',
+    'export { producer };',
+    `import { producer } from './publish.js'; ${PATCH} withDeadline(producer);`,
+  ],
+])('leaves the removal to the editor if %s patches the producer', (_name, setUp, other) => {
+  expect(offerFor('', setUp, other)).toMatch(LEFT_TO_EDITOR);
+});
+
+it.each([
+  'withDeadline(producer);',
+  'withDeadline({ producer, ms: 30 });',
+  'withDeadline([producer]);',
+  'withDeadline(() => producer);',
+  'new withDeadline(producer);',
   'withDeadline.targets.push(producer);',
   'withDeadline.target = producer;',
   'const options = { producer }; withDeadline(options);',
   'const alias = producer; withDeadline(alias);',
   'function limit(target) { withDeadline({ target }); } limit(producer);',
-])('only suggests the removal after `%s`', (setUp) => {
-  expect(offerFor('', `import { withDeadline } from 'deadline'; ${setUp}`)).toMatch(SUGGESTED);
+])('leaves the removal to the editor after `%s`', (setUp) => {
+  expect(offerFor('', `import { withDeadline } from 'deadline'; ${setUp}`)).toMatch(LEFT_TO_EDITOR);
 });
 
 it("only suggests the removal if unknown code gets a producer with the Java client's API", () => {
@@ -88,7 +93,7 @@ it("only suggests the removal if unknown code gets a producer with the Java clie
   };
 
   expect(summaryAfter('')).toBe('autofix');
-  expect(summaryAfter('withDeadline({ producer });')).toMatch(SUGGESTED);
+  expect(summaryAfter('withDeadline({ producer });')).toMatch(UNSAFE);
 });
 
 it("removes the branch for an injected producer with the Java client's API", () => {
@@ -107,8 +112,8 @@ it("removes the branch for an injected producer with the Java client's API", () 
 
 it.each([
   ["const producer = new KafkaProducer({ 'transactional.id': 'a' });", /^autofix$/],
-  ["const producer = new KafkaProducer({ 'transactional.id': 'a', ...options });", SUGGESTED],
-  ["import { producer } from 'platform';", SUGGESTED],
+  ["const producer = new KafkaProducer({ 'transactional.id': 'a', ...options });", UNSAFE],
+  ["import { producer } from 'platform';", UNSAFE],
 ])("judges a producer with the Java client's API by `%s`", (creation, summary) => {
   const code = `import { KafkaProducer, options } from 'java-kafka'; ${creation}
     export async function rollBack() {

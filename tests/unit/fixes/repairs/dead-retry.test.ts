@@ -35,7 +35,7 @@ export const save = (record, isPreview) => attempt(record, isPreview).catch(() =
     expect(firstOfferOf(code, /around-abort/)?.summary).toBe('autofix');
   });
 
-  it('is removed only by an unsafe fix if unknown code may send before the deliberate abort', () => {
+  it('is removed only by an editor fix if unknown code may send before the deliberate abort', () => {
     const code = `export async function rehearse(producer, work) {
       await producer.beginTransaction();
       try {
@@ -47,7 +47,7 @@ export const save = (record, isPreview) => attempt(record, isPreview).catch(() =
       }
     }`;
 
-    expect(firstOfferOf(code, /around-abort/)?.summary).toBe('unsafe: Remove the check and its branch.');
+    expect(firstOfferOf(code, /around-abort/)?.summary).toBe('editor: Remove the check and its branch.');
   });
 
   it('is not removed by an autofix together with a resend, if nothing else aborts', () => {

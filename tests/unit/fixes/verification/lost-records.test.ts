@@ -187,7 +187,7 @@ describe('the removal of a resend', () => {
       );
 
     expect(summaryOf(/send-retry/, 'kafkajs', lent(LOGS))).toBe(DROPS);
-    expect(summaryOf(/send-retry/, 'kafkajs', lent(RETHROWS))).toMatch(/^unsafe: Remove the check/);
+    expect(summaryOf(/send-retry/, 'kafkajs', lent(RETHROWS))).toMatch(/^editor: Remove the check/);
   });
 
   it.each([
