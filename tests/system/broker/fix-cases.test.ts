@@ -1,6 +1,7 @@
 // Checks that fixes.broker.ts has a case for each change. This needs no broker, so `npm test` runs it.
 
 import { describe, expect, it } from 'vitest';
+import { FIX_KINDS, titleOf, type FixKind } from '../../../src/fixes/fix-kinds.js';
 import { rules } from '../../../src/rules/index.js';
 import {
   AUTOFIX_CASES,
@@ -30,14 +31,13 @@ describe('the cases', () => {
 
   it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])('cover every suggestion of %s', (rule) => {
     const { messages } = rules[rule as keyof typeof rules].meta;
-    // Only the description of a fix ends with its conditions.
     // No Node.js client gets the restart, so tests/generated/oracle/offers/restart.test.ts runs it with a
     // fake one.
-    const suggestions = Object.entries<string>(messages).filter(
-      ([id, text]) => text.endsWith('{{remaining}}') && id !== 'restart',
+    const suggestions = (Object.keys(FIX_KINDS) as FixKind[]).filter(
+      (kind) => messages[kind] === titleOf(kind) && kind !== 'restart',
     );
     const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
 
-    expect(kinds).toEqual(expect.arrayContaining(suggestions.map(([id]) => id)));
+    expect(kinds).toEqual(expect.arrayContaining(suggestions));
   });
 });

@@ -260,11 +260,7 @@ export const FIX_CASES: readonly FixCase[] = [
       withCaller: (code) => `${code}\nasync function park() {}`,
     }],
     ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
-    ['a commit to resume', 'confluent', confluent.keeping(commitInTry(ABORT_AND_THROW, confluent))],
-    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
-    ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
     ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
-    ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent))],
   ]),
 ];
 
@@ -361,10 +357,14 @@ export const WITHHELD_CASES: readonly FixCase[] = [
   ]),
 ];
 
-/** No fix edits a handler of the commit alone, or replaces `allSettled`. */
+/** No fix edits librdkafka's abort after a commit, or a handler of the commit alone, or `allSettled`. */
 // prettier-ignore
 export const UNSUPPORTED_CASES: readonly FixCase[] = [
   ...casesOf('no-abort-after-commit', [
+    ['a commit to resume', 'confluent', confluent.keeping(commitInTry(ABORT_AND_THROW, confluent))],
+    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
+    ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
+    ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent))],
     ['a commit in a try of its own', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
     ['a commit in a try of its own, and a close', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nawait producer.disconnect();\nthrow error;\n}`))],
   ]),

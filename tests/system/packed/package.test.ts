@@ -96,10 +96,13 @@ describe('the types', () => {
       const text = (): Promise<string> => readFile(file, 'utf8');
 
       await run(`${BIN}eslint --config readme.config.mjs --fix ${name}`, project.folder);
-      expect(await text()).toBe([changes[0]?.after, changes[1]?.after, changes[2]?.before].join('\n'));
+      const fixed = [changes[0]?.after, changes[1]?.after, changes[2]?.before].join('\n');
+      expect(await text()).toBe(fixed);
 
-      await succeeds(`${BIN}kafka-transactions check --fix --unsafe-fixes ${name}`, project.folder);
-      expect(await text()).toBe(changes.map(({ after }) => after).join('\n'));
+      // The third is an editor fix.
+      await writeFile(file, changes.map(({ before }) => before).join('\n'));
+      await run(`${BIN}kafka-transactions check --fix --unsafe-fixes ${name}`, project.folder);
+      expect(await text()).toBe(fixed);
     },
     SLOW,
   );

@@ -24,7 +24,7 @@ it.each(TRIED)(
     for (const program of servicePrograms(client, programs * SCALE)) {
       for (const { rule, id, line, changed } of offersIn(program.text)) {
         offered++;
-        const isAboutRetry = rule === 'no-transactional-send-retry' || id.startsWith('resume');
+        const isAboutRetry = rule === 'no-transactional-send-retry';
         const harm = await harmOf(program, changed, isAboutRetry ? 'always' : 'once');
         expect.soft(harm, `${program.text}\n${rule} ${id} on line ${line} makes it\n${changed}`).toEqual([]);
       }

@@ -3,7 +3,7 @@ import type { Invariant } from '../../../harness/oracle/invariants.js';
 
 /** What a suggestion leaves to the author. */
 interface Left {
-  /** The reports that it may cause; its message says so. */
+  /** The reports that it may cause. */
   readonly brings?: readonly FindingKind[];
   /** The invariants that it may newly break. */
   readonly breaks: readonly Invariant[];
@@ -12,7 +12,7 @@ interface Left {
 
 /** The suggestions that leave something to do, by rule and message. A fix leaves nothing. */
 export const LEFT_TO_DO: Readonly<Record<string, Left>> = {
-  'no-floating-transaction-call waitThenAbort': {
+  'no-floating-transaction-call await': {
     brings: ['left-open'],
     breaks: ['left-open'],
     why: 'The error now propagates, and only the author knows where the abort belongs.',
@@ -21,7 +21,7 @@ export const LEFT_TO_DO: Readonly<Record<string, Left>> = {
     breaks: ['stale-sequence'],
     why: 'The send is now transactional, so a retry around it, which has a report of its own, also keeps the producer after a failed send.',
   },
-  'require-transaction-end beginBeforeThenCommit': {
+  'require-transaction-end beginBefore': {
     brings: ['abort-after-commit'],
     breaks: ['aborted-after-commit'],
     why: 'The catch knew of no transaction, and now aborts after a failed commit, too.',

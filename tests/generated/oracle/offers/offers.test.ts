@@ -16,7 +16,7 @@ import { servicePrograms } from './service-programs.js';
 const TRIED = [
   { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 60 : 30, least: IS_EXHAUSTIVE ? 30 : 10 },
   { client: 'confluent', programs: 20, least: 5 },
-  { client: 'platformatic', programs: 10, least: 4 },
+  { client: 'platformatic', programs: 20, least: 4 },
   { client: 'rdkafka', programs: 20, least: 2 },
 ] as const;
 
