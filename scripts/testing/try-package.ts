@@ -30,8 +30,9 @@ try {
   );
   assert.match(run('npx --no -- kafka-transactions check', 1), /\b3 errors/);
   assert.match(run('npx --no -- eslint', 1), /\b3 problems/);
-  run('npx --no -- kafka-transactions check --fix --unsafe-fixes');
-  run('npx --no -- eslint');
+  // The third mistake has an editor fix.
+  run('npx --no -- kafka-transactions check --fix', 1);
+  assert.match(run('npx --no -- eslint', 1), /\b1 problem/);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -83,7 +83,7 @@ async function enrichment(version: string, producer: FakeProducer): Promise<Enri
 
 const clicks = [{ topic: 'clicks', partition: 0, offset: 41, key: 'k', value: Buffer.from('v') }];
 
-describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --unsafe-fixes', (version) => {
+describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s the fixes', (version) => {
   it('is one transaction', async () => {
     const producer = new FakeProducer();
     await (await enrichment(version, producer)).enrichBatch(clicks);
@@ -96,13 +96,11 @@ describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --un
     ]);
   });
 
-  // The offsets are computed in a helper, so adding one is an editor fix, which --unsafe-fixes does not
-  // apply.
-  it('commits the next offset only in the correct version', async () => {
+  it('commits the next offset once that is corrected', async () => {
     const producer = new FakeProducer();
     await (await enrichment(version, producer)).enrichBatch(clicks);
 
-    expect(producer.offsets).toEqual([version === 'correct' ? 42 : 41]);
+    expect(producer.offsets).toEqual([version === 'before' ? 41 : 42]);
   });
 
   it('rolls back a batch whose offsets are refused, and throws the reason', async () => {

@@ -12,7 +12,7 @@ const { KafkaJSNumberOfRetriesExceeded, KafkaJSProtocolError } = kafkajs;
 const root = path.join(import.meta.dirname, '../../..');
 const source = path.join(root, 'examples/order-service/src');
 
-/** The example as it stands, and after `check --fix --unsafe-fixes`, both compiled. */
+/** The example as it stands, and after its fixes, both compiled. */
 let folder = '';
 
 /**
@@ -92,9 +92,9 @@ beforeAll(() => {
   };
 });
 
-describe.each(['before', 'after', 'correct'] as const)('the order service, %s --unsafe-fixes', (version) => {
+describe.each(['before', 'after', 'correct'] as const)('the order service, %s the fixes', (version) => {
   const isFixed = version !== 'before';
-  // Some mistakes have no change, or one that only the editor offers.
+  // Some mistakes have no fix, or one that these tests do not apply.
   const isCorrect = version === 'correct';
 
   interface Payments {

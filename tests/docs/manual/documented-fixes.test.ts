@@ -162,7 +162,7 @@ describe('docs/reference/fixes.md', () => {
     ['closing by default', closesAfterFencing],
   ])('is right that %s is an autofix only in an unused function', async (_, code) => {
     expect(await tiersOf({ code: unexported(code), language: 'js' }, MAIN_RULES)).toEqual(['autofix']);
-    expect(await tiersOf({ code, language: 'js' }, MAIN_RULES)).toEqual(['unsafe fix']);
+    expect(await tiersOf({ code, language: 'js' }, MAIN_RULES)).toEqual(['editor fix']);
   });
 
   it('is right that a default closes no shared producer after a failed begin', async () => {
@@ -287,7 +287,7 @@ describe('docs/reference/fixes.md', () => {
   };
 
   const sections = Array.from(
-    CONDITIONS_PAGE.matchAll(/^## (.*)\n\nClients: (.*)\.$/gm),
+    CONDITIONS_PAGE.matchAll(/^### (.*)\n\nClients: (.*)\.$/gm),
     ([, autofix = '', list = '']) => ({
       autofix,
       clients: list.replace('the ', '').split(', '),

@@ -336,10 +336,8 @@ describe('README.md', () => {
   });
 
   async function expectFixed({ before, after }: { before: string; after: string }): Promise<void> {
-    const folder = project({ 'a.js': before });
-
-    expect(await invoked(['check', '--fix', '--unsafe-fixes'], folder)).toMatchObject({ code: 0 });
-    expect(readFileSync(path.join(folder, 'a.js'), 'utf8')).toBe(after);
+    expect((await fixOf(before)).code).toBe(after);
+    expect(await invoked(['check'], project({ 'a.js': after }))).toMatchObject({ code: 0 });
   }
 
   it('has two hooks and a CI step that fail on a mistake in TypeScript, even without its parser', async () => {
@@ -378,7 +376,7 @@ describe('README.md', () => {
   });
 
   it.for(changesIn('examples/three-mistakes/README.md'))(
-    'shows what --unsafe-fixes makes of example %#, which then has no report',
+    'shows the fix of example %#, which then has no report',
     expectFixed,
   );
 
