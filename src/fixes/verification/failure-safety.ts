@@ -92,6 +92,7 @@ export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld)
  * point that has those errors.
  */
 function outcomesInCallers(finding: Finding, after: Analysis, toOld: ToOld): ErrorOutcome[] | undefined {
+  if (!after.callers().every(({ isComplete }) => isComplete)) return undefined;
   const local = errorOutcomesOf(finding, after, toOld);
   const callers = inCallers(after);
   const outer = errorOutcomesOf(finding, callers, toOld);

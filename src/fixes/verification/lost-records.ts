@@ -10,6 +10,7 @@
  */
 import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedSend } from '../../clients/derived-facts.js';
+import { profileOf } from '../../clients/index.js';
 import { DISCARDS_SEND, REUSES_PRODUCER, SAFE, SKIPS_RECORDS, type Applicability } from '../applicability.js';
 import type { Proposal } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
@@ -20,16 +21,22 @@ type Classifier = (outcome: ErrorOutcome) => string | undefined;
 
 const OF_TRANSACTION = ['begin', 'send', 'sendOffsets', 'commit'];
 
-/** How a path that drops a failure makes the next transaction possible. */
+/** Whether a path drops a failure, and how it then makes the next transaction possible. */
 const freesAndDrops: Classifier = ({ operation, isSurfaced, isAborted, fate }) => {
   if (isSurfaced || !OF_TRANSACTION.includes(operation)) return undefined;
   if (fate === 'replaced') return 'replaces';
-  return isAborted ? 'aborts' : undefined;
+  return isAborted ? 'aborts' : 'drops';
 };
 
-/** After a failed send and an abort, kafkajs and Platformatic reuse the failed send's sequence numbers. */
-const reusesAfterAbort: Classifier = ({ operation, client, isAborted, isReused }) =>
-  operation === 'send' && breaksOnFailedSend(client) && isAborted && isReused ? 'reuses' : undefined;
+/**
+ * After a failed send and an abort, kafkajs and Platformatic can lose their next record. So can librdkafka, if
+ * another record was still unacknowledged.
+ */
+const reusesAfterAbort: Classifier = ({ operation, client, isAborted, isReused, hasPendingRecord }) => {
+  const isAtRisk =
+    breaksOnFailedSend(client) || (hasPendingRecord && profileOf(client).behaviour.losesRecordAfterAbort);
+  return operation === 'send' && isAtRisk && isAborted && isReused ? 'reuses' : undefined;
+};
 
 const anyEnding: Classifier = ({ fate, isAborted, isSurfaced, isFailure }) =>
   [fate, isAborted, isSurfaced, isFailure].join();

@@ -13,7 +13,7 @@ import type { Nodes } from '../findings/findings.js';
 import type { Caller } from '../../result.js';
 import { runChecks } from './run-checks.js';
 
-/** Analyses the importers of a module. Empty if there are too many, or if one cannot be analysed fully. */
+/** Analyses the importers of a module. Empty if there are too many, or if one cannot be analysed. */
 export function callersOf(
   changed: IrModule,
   nodes: Nodes,
@@ -30,7 +30,6 @@ export function callersOf(
     return module && withinStack(() => runChecks(module, { settings, cwd, root, parser, changed }));
   });
   if (!runs.every((run) => run !== undefined)) return [];
-  if (runs.some(({ limits, droppedPaths }) => limits.length + droppedPaths.length > 0)) return [];
 
   return runs.map((run) => {
     const { main } = run.project.linted;
@@ -44,6 +43,7 @@ export function callersOf(
     const entryPoints = entryPointsOf(run, nodes).filter(
       (_, index) => !calledByOthers.some((fn) => fn === functions[index] && fn !== main),
     );
-    return { entryPoints, kinds: new Set(run.reports.map(({ kind }) => kind)) };
+    const kinds = new Set(run.reports.map(({ kind }) => kind));
+    return { entryPoints, kinds, isComplete: run.limits.length + run.droppedPaths.length === 0 };
   });
 }

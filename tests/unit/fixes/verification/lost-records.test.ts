@@ -130,6 +130,19 @@ describe('an added abort', () => {
     },
   );
 
+  it('is withheld in a route if librdkafka may have an unacknowledged record at the abort', () => {
+    const several = PUBLISH.replace('SEND', "await tx.send({ topic: 'out', messages: row.lines });");
+
+    expect(summaryOf(RULE, 'confluent', several, ROUTE)).toBe(REUSES);
+    expect(summaryOf(RULE, 'confluent', several)).toMatch(ABORTS);
+  });
+
+  it('is withheld if a loop only logs the failure, although a limit drops some of its paths', () => {
+    const checking = PUBLISH.replace('SEND', "if (!(await db.isReady(row))) throw new Error('early');\nSEND");
+
+    expect(summaryOf(RULE, 'kafkajs', checking, relay(LOGS))).toBe(DROPS);
+  });
+
   it('is suggested in a route if the producer survives an abort', () => {
     expect(summaryOf(RULE, 'confluent', PUBLISH, ROUTE)).toMatch(ABORTS);
   });
