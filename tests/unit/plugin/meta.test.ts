@@ -36,22 +36,17 @@ describe.each(all)('the rule %s', (name, rule) => {
 
     expect(plugin.configs.strict.rules).toHaveProperty(
       [id],
-      ['no-outdated-runner', 'no-unchecked-transaction', 'no-unrecovered-producer'].includes(name)
-        ? 'warn'
-        : ['no-defunct-producer-reuse', 'no-replay-after-commit'].includes(name)
-          ? ['error', { takePrecedence: true }]
-          : 'error',
-    );
-    if (rule.meta.docs?.preset === 'recommended') {
-      const severity = [
-        'require-complete-analysis',
-        'no-defunct-producer-reuse',
+      [
         'no-outdated-runner',
-        'no-replay-after-commit',
-        'no-concurrent-transactions',
+        'no-unchecked-transaction',
+        'no-unguarded-abort',
+        'no-unrecovered-producer',
       ].includes(name)
         ? 'warn'
-        : 'error';
+        : 'error',
+    );
+    if (rule.meta.docs?.preset === 'recommended') {
+      const severity = ['require-complete-analysis', 'no-outdated-runner'].includes(name) ? 'warn' : 'error';
       expect(plugin.configs.recommended.rules).toHaveProperty([id], severity);
       expect(plugin.configs['recommended-type-checked'].rules).toHaveProperty([id], severity);
     } else {
@@ -62,7 +57,7 @@ describe.each(all)('the rule %s', (name, rule) => {
 
   it('has whole sentences as messages', () => {
     for (const [, message] of ownMessages(rule)) {
-      expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:advice|call|client|method)\}\})/);
+      expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:advice|call|client|danger|method)\}\})/);
       expect(message).toMatch(
         /(?:\.|\{\{(?:advice|recovery)\}\})(?:\{\{(?:remaining|afterAbort|guard|whereToExit|thenRecover)\}\})?$/,
       );
@@ -116,14 +111,9 @@ describe('the plugin', () => {
 
   it('keeps what is merely possible out of the recommended presets', () => {
     const strictOnly = [
-      'no-consumer-auto-commit',
-      'no-parallel-sends',
       'no-unchecked-transaction',
       'no-unguarded-abort',
       'no-unrecovered-producer',
-      'require-matching-offsets',
-      'require-rewind-after-abort',
-      'valid-operation-order',
       'valid-transactional-producer',
     ];
 

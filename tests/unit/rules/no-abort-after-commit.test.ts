@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { noAbortAfterCommit } from '../../../src/rules/no-abort-after-commit.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { supervised } from '../../harness/fix-preludes.js';
 import { begunPublisher, replaceablePublisher } from '../../harness/programs/kafkajs.js';
 import { messagesFrom } from '../../harness/reports.js';
 import { RuleTester } from '../../harness/rule-tester.js';
@@ -152,7 +151,7 @@ export async function save(client, row) {
         {
           messageId: 'anyClient',
           message:
-            'The commit on line 5 may have succeeded despite a producer-retriable error such as a timeout, and this abort cannot undo it. Abort only if the commit has not been called. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
+            'The commit on line 5 may have succeeded despite a producer-retriable error such as a timeout, and this abort cannot undo it. Recover if the abort fails, or abort only before the commit. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 7,
           column: 11,
           endLine: 7,
@@ -162,8 +161,7 @@ export async function save(client, row) {
     },
     {
       name: 'commits in the try whose catch aborts, as the documentation of kafkajs does',
-      code: supervised(
-        kafkajs(`
+      code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -175,13 +173,12 @@ export async function publish(messages) {
   }
 }
 `),
-      ),
 
       errors: [
         {
           messageId: 'ended',
           message:
-            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After a failed commit, do not resend the records, and still replace the producer or exit.",
+            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -190,8 +187,7 @@ export async function publish(messages) {
             {
               messageId: 'checkActive',
               desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
-              output: supervised(
-                kafkajs(`
+              output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -205,7 +201,6 @@ export async function publish(messages) {
   }
 }
 `),
-              ),
             },
           ],
         },
@@ -227,7 +222,7 @@ export function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Recover if the abort fails, or abort only before the commit. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 7,
           column: 25,
           endLine: 7,
@@ -237,8 +232,7 @@ export function publish(messages) {
     },
     {
       name: 'aborts in finally, unless the commit has succeeded',
-      code: supervised(
-        kafkajs(`
+      code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   let done = false;
@@ -251,13 +245,12 @@ export async function publish(messages) {
   }
 }
 `),
-      ),
 
       errors: [
         {
           messageId: 'ended',
           message:
-            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After a failed commit, do not resend the records, and still replace the producer or exit.",
+            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 10,
           column: 22,
           endLine: 10,
@@ -266,8 +259,7 @@ export async function publish(messages) {
             {
               messageId: 'checkActive',
               desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
-              output: supervised(
-                kafkajs(`
+              output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   let done = false;
@@ -280,7 +272,6 @@ export async function publish(messages) {
   }
 }
 `),
-              ),
             },
           ],
         },
@@ -302,7 +293,7 @@ export async function finish() {
         {
           messageId: 'inDoubt',
           message:
-            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 6,
           column: 62,
           endLine: 6,
@@ -325,7 +316,7 @@ export function finish(done) {
         {
           messageId: 'inDoubt',
           message:
-            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+            'The commit on line 3 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Recover if the abort fails, or abort only before the commit. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -352,7 +343,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -415,7 +406,7 @@ export class Orders {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
+            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Recover if the abort fails, or abort only before the commit. After any error, even from the begin or the abort, exit the process, or replace the producer in the code that creates it.',
           line: 11,
           column: 13,
           endLine: 11,
@@ -455,11 +446,17 @@ export class Orders {
 
 const REPLACE = 'await current.disconnect().catch(console.error); current = undefined;';
 
+it('accepts an abort whose handler then creates a new producer', () => {
+  const handler = `await tx?.abort().catch(console.error); ${REPLACE} throw error;`;
+
+  expect(messagesFrom('no-abort-after-commit', replaceablePublisher(handler))).toEqual([]);
+});
+
 it('does not ask for a new producer where the handler already creates one', () => {
-  const handler = `await tx?.abort().catch(console.error); ${REPLACE} return false;`;
+  const handler = `await tx?.abort().catch(console.error); ${REPLACE} await outbox.release(record); throw error;`;
 
   expect(messagesFrom('no-abort-after-commit', replaceablePublisher(handler))).toEqual([
-    'kafkajs cannot abort after the commit on line 4 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only if the commit has not been called. After a failed commit, do not resend the records, and still replace the producer or exit.',
+    'kafkajs cannot abort after the commit on line 4 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. If the abort fails, do not resend the records, and still replace the producer or exit.',
   ]);
 });
 
@@ -474,5 +471,5 @@ it.each([
   );
   const [message] = messagesFrom('no-abort-after-commit', code);
 
-  expect(message?.includes("catch the abort's own error")).toBe(isAsked);
+  expect(message?.includes("Catch the abort's own error")).toBe(isAsked);
 });

@@ -422,7 +422,7 @@ it('a record that is too large is no example of an error that breaks a librdkafk
     const failures = [];
     for (const value of values) {
       await begin();
-      try { producer.produce('t', null, value); } catch (error) { await abort(); failures.push(error); continue; }
+      try { producer.produce('t', null, value); } catch (error) { await abort().catch(console.error); failures.push(error); continue; }
       await commit();
     }
     return failures;

@@ -292,7 +292,7 @@ export async function publish(messages) {
     try {
       await producer.send({ topic: 'orders', messages });
     } catch (error) {
-      await producer.abort();
+      await producer.abort().catch(console.error);
       if (error.code !== KafkaJS.ErrorCodes.ERR__FENCED) throw error;
       continue;
     }

@@ -46,44 +46,19 @@ describe('a replay that is also a futile retry', () => {
     expect(reports).not.toContain('error no-futile-retry');
   });
 
-  it.each([true, false])(
-    'follows the ESLint configuration that sets `takePrecedence` to %s',
-    async (takePrecedence) => {
-      const folder = project({
-        'a.js': REPLAYING,
-        'eslint.config.cjs': `module.exports = [require(${JSON.stringify(PLUGIN)}).configs.recommended,
-        { rules: { 'kafka-transactions/no-replay-after-commit': ['error', { takePrecedence: ${takePrecedence} }] } }];`,
-      });
-      const reports = await reportsOf(folder, '--preset', 'eslint');
+  it('is the same error under recommended, and a futile retry if that rule is off', async () => {
+    const folder = project({ 'a.js': REPLAYING });
+    const without = await reportsOf(folder, ...RECOMMENDED, '--rule', 'no-replay-after-commit:off');
 
-      expect(reports.includes('error no-futile-retry')).toBe(!takePrecedence);
-    },
-  );
-
-  it.each([[[]], [['--rule', 'no-unguarded-abort:error']]])(
-    'adds a warning under recommended, and hides no error, with %j',
-    async (args) => {
-      const folder = project({ 'a.js': REPLAYING });
-      const without = await reportsOf(
-        folder,
-        ...RECOMMENDED,
-        ...args,
-        '--rule',
-        'no-replay-after-commit:off',
-      );
-
-      expect(without).toContain('error no-futile-retry');
-      expect(await reportsOf(folder, ...RECOMMENDED, ...args)).toEqual(
-        [...without, 'warning no-replay-after-commit'].sort(),
-      );
-    },
-  );
+    expect(await reportsOf(folder, ...RECOMMENDED)).toEqual(await reportsOf(folder));
+    expect(without).toContain('error no-futile-retry');
+  });
 
   it('does not fail under recommended once strict has recorded it', async () => {
     const folder = project({ 'a.js': REPLAYING });
     await checked(folder, '--suppress-all');
 
-    expect(await reportsOf(folder, ...RECOMMENDED)).toEqual(['warning no-replay-after-commit']);
+    expect(await reportsOf(folder, ...RECOMMENDED)).toEqual([]);
   });
 });
 
@@ -117,9 +92,9 @@ express().post('/${name}', async (req, res) => {
     expect(await errorsOf(folder, preset)).toHaveLength(2);
   });
 
-  it('recorded by strict fails in ESLint with recommended, until the baseline is refreshed', async () => {
+  it('recorded without a rule fails in ESLint with that rule, until the baseline is refreshed', async () => {
     const folder = realpathSync(project({ 'a.js': HEAD + route('orders') }));
-    await checked(folder, '--suppress-all');
+    await checked(folder, '--rule', 'no-defunct-producer-reuse:off', '--suppress-all');
     writeFileSync(
       path.join(folder, 'eslint.config.cjs'),
       `module.exports = [require(${JSON.stringify(PLUGIN)}).configs.recommended];`,
@@ -129,7 +104,7 @@ express().post('/${name}', async (req, res) => {
     const { status, stdout, stderr } = eslint();
 
     expect(status).toBe(2);
-    expect(stdout).toMatch(/error .*require-application-recoverable-path/);
+    expect(stdout).toMatch(/error .*no-defunct-producer-reuse/);
     expect(stderr).toContain('--prune-suppressions');
     expect((await checked(folder, '--preset', 'eslint')).code).toBe(1);
 

@@ -33,7 +33,7 @@ describe('a message that names another file', () => {
 });
 
 it('leaves out the category of the error, and no step, if a message is still too long', async () => {
-  const helper = 'order-events-transaction-helpers.js';
+  const helper = 'order-events-and-payment-events-transaction-helpers.js';
   const { reports } = await checked(
     project({
       [helper]: 'export const end = (tx) => tx.commit();',
@@ -52,6 +52,6 @@ it('leaves out the category of the error, and no step, if a message is still too
   );
 
   expect(reports.find(({ rule }) => rule === 'no-abort-after-commit')?.message).toBe(
-    `The commit at ${helper}:1 may have succeeded despite ERR__TIMED_OUT, and this abort cannot undo it. Abort only if the commit has not been called, catch the abort's own error, and rethrow the first. ${ALWAYS} ${replacementAdvice('disconnect')}`,
+    `The commit at ${helper}:1 may have succeeded despite ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, recover from it, and rethrow the first. ${ALWAYS} ${replacementAdvice('disconnect')}`,
   );
 });

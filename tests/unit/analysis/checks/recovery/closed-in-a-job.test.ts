@@ -129,10 +129,10 @@ describe('an exit code', () => {
   const ONLY_SETS_IT = 'catch (error) { console.error(error); process.exitCode = 1; }';
 
   it('does not recover a job queue', () => {
-    expect(rulesIn(onFirstUse(ONLY_SETS_IT, CALLERS.BullMQ))).toEqual([REUSE]);
+    expect(rulesIn(onFirstUse(ONLY_SETS_IT, CALLERS.BullMQ))).toEqual([SWALLOWED]);
   });
 
-  it('leaves the report at the next call, where `recommended` only warns', () => {
+  it('is reported like a handler that only logs', () => {
     const project = new TestProject({
       'publisher.js': `${KAFKAJS}
 const producer = make();
@@ -146,8 +146,8 @@ import { publish } from './publisher.js';
 new Worker('q', async (job) => { try { await publish(job.data); } ${ONLY_SETS_IT} });`,
     });
 
-    expect(project.lint('timer.js')).toEqual([REUSE]);
-    expect(project.lint('worker.js')).toEqual([REUSE]);
+    expect(project.lint('timer.js')).toEqual([SWALLOWED]);
+    expect(project.lint('worker.js')).toEqual([SWALLOWED]);
   });
 
   it('does not recover a consumer whose base class passes its errors to the subclass', () => {

@@ -42,26 +42,18 @@ describe('a route that answers 500', () => {
     expect(messagesOf(code, 'program.js', MAIN)[0]).not.toHaveProperty('suggestions');
   });
 
-  it('gets that error instead of the warning in `recommended`', () => {
-    expect(reportsIn(code, 'recommended')).toEqual([`9 ${SWALLOWED}`]);
+  it.each(['recommended', 'all'] as const)('is reported at the reuse in the preset %s', (preset) => {
+    expect(reportsIn(code, preset)).toEqual([`6 ${REUSE}`]);
   });
 
-  it('keeps the report of the reuse in `strict`', () => {
-    expect(reportsIn(code, 'all')).toEqual([`6 ${REUSE}`]);
-  });
+  it("gets ESLint's own error for an option", () => {
+    const rules: Linter.RulesRecord = {
+      [`kafka-transactions/${REUSE}`]: ['error', { takePrecedence: true }],
+    };
 
-  it.each([
-    [true, [`6 ${REUSE}`]],
-    [false, [`9 ${SWALLOWED}`]],
-  ])('is reported by one rule in either preset if `takePrecedence` is %s', (takePrecedence, reports) => {
-    for (const preset of [plugin.configs.recommended, plugin.configs.strict]) {
-      const rules: Linter.RulesRecord = {
-        ...preset.rules,
-        [`kafka-transactions/${REUSE}`]: ['error', { takePrecedence }],
-      };
-
-      expect(reportsIn(code, { ...preset, rules })).toEqual(reports);
-    }
+    expect(() => reportsIn(code, { ...plugin.configs.recommended, rules })).toThrow(
+      /should NOT have more than 0 items/,
+    );
   });
 
   it.each([
@@ -74,7 +66,7 @@ describe('a route that answers 500', () => {
     ['let state = 200;', 'state = 503;'],
     ['let state;', 'state = Date.now();'],
     ['let state = 0;', 'state++;'],
-  ])('keeps the warning if it also sets a flag: `%s %s`', (declaration, write) => {
+  ])('is left to the report of the reuse if it also sets a flag: `%s %s`', (declaration, write) => {
     const probe = `${declaration} app.get('/live', (req, res) => res.sendStatus(state ? 200 : 503));`;
 
     expect(reportsIn(SERVER + probe + route(`${write} res.sendStatus(500);`), 'recommended')).toEqual([
@@ -98,7 +90,7 @@ describe('a route that answers 500', () => {
     'health && health.markUnhealthy();',
     'setImmediate(health.markUnhealthy);',
     "if (process.env.NODE_ENV === 'production') process.exit(1);",
-  ])('keeps the warning if it also runs `%s`', (statement) => {
+  ])('is left to the report of the reuse if it also runs `%s`', (statement) => {
     const program = IMPORTS + SERVER + route(`res.sendStatus(500); ${statement}`);
 
     expect([reportsIn(program, 'recommended'), reportsIn(program, MAIN)]).toEqual([[`6 ${REUSE}`], []]);
@@ -108,22 +100,22 @@ describe('a route that answers 500', () => {
     'failures.inc(); res.sendStatus(500);',
     'console.error(inspect(error)); return res.status(500).json({ reason: inspect(error) });',
     "res.statusCode = 500; res.end('failed');",
-  ])('is an error if it only runs `%s`', (handler) => {
-    expect(reportsIn(IMPORTS + SERVER + route(handler), 'recommended')).toEqual([`9 ${SWALLOWED}`]);
+  ])('is reported at its handler if it only runs `%s`', (handler) => {
+    expect(reportsIn(IMPORTS + SERVER + route(handler), MAIN)).toEqual([`9 ${SWALLOWED}`]);
   });
 
-  it('keeps the warning if the setting `surface` lists its logger', () => {
+  it('is left to the report of the reuse if the setting `surface` lists its logger', () => {
     const settings = { 'kafka-transactions': { surface: ['console.error'] } };
 
-    expect(reportsIn(code, { ...plugin.configs.recommended, settings })).not.toContain(`9 ${SWALLOWED}`);
+    expect(reportsIn(code, { ...MAIN, settings })).not.toContain(`9 ${SWALLOWED}`);
   });
 
   it('knownFalse: is reported if a probe reads its metric', () => {
     const probe = "app.get('/live', async (req, res) => res.sendStatus((await failures.get()) ? 503 : 200));";
 
-    expect(
-      reportsIn(IMPORTS + SERVER + probe + route('failures.inc(); res.sendStatus(500);'), 'recommended'),
-    ).toEqual([`9 ${SWALLOWED}`]);
+    expect(reportsIn(IMPORTS + SERVER + probe + route('failures.inc(); res.sendStatus(500);'), MAIN)).toEqual(
+      [`9 ${SWALLOWED}`],
+    );
   });
 
   it('is reported in a handler of `node:http`', () => {
