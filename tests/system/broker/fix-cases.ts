@@ -221,12 +221,11 @@ export const FIX_CASES: readonly FixCase[] = [
   ]),
   ...casesOf('require-application-recoverable-path', [
     ['a handler that logs', 'kafkajs', kafkajs.replacing(kafkajs.swallowing)],
-    ['a handler that logs', 'confluent', confluent.keeping(confluent.swallowing)],
+    ['a handler that logs', 'confluent', confluent.keeping(confluent.transaction(confluent.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nconsole.error(error);\n}`))],
     ['a handler that logs', 'rdkafka', rdkafka(`${RDKAFKA_SEND}\ntry {\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nconsole.error(error);\n}`)],
     ['an empty handler', 'platformatic', platformatic.keeping(platformatic.transaction(platformatic.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
     ['a handler that logs, for unknown callers', 'kafkajs', kafkajs.relaying(kafkajs.swallowing)],
     ['an empty handler, for unknown callers', 'kafkajs', kafkajs.relaying(kafkajs.transaction(kafkajs.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
-    ['a whole handler', 'kafkajs', kafkajs.keeping(commitInTry(LOG_AND_ABORT))],
     ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
     ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent), '')],
     ['eachMessage', 'kafkajs', pipeline('')],
@@ -250,11 +249,11 @@ export const FIX_CASES: readonly FixCase[] = [
     }],
   ]),
   ...casesOf('no-abort-after-commit', [
-    ['a commit in the try', 'kafkajs', kafkajs.replacing(commitInTry('await transaction.abort();\nthrow error;'))],
-    ['a commit in the try, and another error', 'kafkajs', kafkajs.replacing(commitInTry(`await transaction.abort();\nthrow new Error('Not published', { cause: error });`))],
-    ['a flag that is read later', 'kafkajs', kafkajs.replacing(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}\nconsole.info(isDone);`)],
+    ['a commit in the try', 'kafkajs', kafkajs.exporting(commitInTry('await transaction.abort();\nthrow error;'))],
+    ['a commit in the try, and another error', 'kafkajs', kafkajs.exporting(commitInTry(`await transaction.abort();\nthrow new Error('Not published', { cause: error });`))],
+    ['a flag that is read later', 'kafkajs', kafkajs.exporting(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}\nconsole.info(isDone);`)],
     ['a handler that falls through', 'kafkajs', kafkajs.exporting(commitInTry('await transaction.abort().catch(() => {});'))],
-    ['an abort in a helper', 'kafkajs', `${kafkajs.replacing(commitInTry('console.error(error);\nawait undo(transaction);\nthrow error;'))}\nasync function undo(transaction) {\nawait transaction.abort();\n}`],
+    ['an abort in a helper', 'kafkajs', `${kafkajs.exporting(commitInTry('console.error(error);\nawait undo(transaction);\nthrow error;'))}\nasync function undo(transaction) {\nawait transaction.abort();\n}`],
     ['a handler that parks the value', 'kafkajs', {
       code: kafkajs.relaying(commitInTry('await transaction.abort();\nawait park(value);')),
       withCaller: (code) => `${code}\nasync function park() {}`,
@@ -347,6 +346,7 @@ export const WITHHELD_CASES: readonly FixCase[] = [
     ['a second abort', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n} catch (error) {\n${twice(rdkafkaCall('abortTransaction'))}\nthrow error;\n}\n${rdkafkaCall('commitTransaction')}`)],
   ]),
   ...casesOf('require-application-recoverable-path', [
+    ['a whole handler', 'kafkajs', kafkajs.keeping(commitInTry(LOG_AND_ABORT))],
     ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
   ]),
   ...casesOf('no-abort-after-commit', [

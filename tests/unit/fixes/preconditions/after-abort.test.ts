@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KAFKAJS, logged, supervised } from '../../../harness/fix-preludes.js';
+import { KAFKAJS, logged } from '../../../harness/fix-preludes.js';
 import {
   exportedRun,
   itWithholds,
@@ -10,7 +10,7 @@ import { messagesOf } from '../../../harness/lint.js';
 
 describe('an abort', () => {
   it('is not skipped or guarded before code that announces it', () => {
-    const code = `${KAFKAJS}\n${supervised(exportedRun(transactionWithHandler("await tx.abort(); m.state = 'aborted'; throw e;")))}`;
+    const code = `${KAFKAJS}\n${logged(exportedRun(transactionWithHandler("await tx.abort(); m.state = 'aborted'; throw e;")))}`;
 
     const [offer] = messagesOf(code, 'program.ts').flatMap(({ suggestions = [] }) => suggestions);
 

@@ -81,7 +81,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
 `),
       errors: [
         {
-          messageId: 'swallowed',
+          messageId: 'aborted',
           suggestions: [
             {
               messageId: 'rethrow',

@@ -29,7 +29,7 @@ describe('the abort after a commit is skipped', () => {
     expect(offer(program(GUARDED, rest))).toEqual(CHECKS_ACTIVE);
   });
 
-  it('and an unguarded abort is reported although the process exits later', () => {
+  it('and an unguarded abort gets only a warning if the process exits later', () => {
     const code = `${KAFKAJS}
       async function run(record) {
         const tx = await producer.transaction();
@@ -38,7 +38,10 @@ describe('the abort after a commit is skipped', () => {
       await run({ topic: 't', messages: [] }).catch(console.error);
       process.exit(1);`;
 
-    expect(lint(code, 'app.js').map(({ rule }) => rule)).toContain('no-abort-after-commit');
+    expect(lint(code, 'app.js').map(({ rule }) => rule)).toEqual([
+      'valid-operation-order',
+      'no-unguarded-abort',
+    ]);
   });
 
   it('and is not reported at all where the handler ends the process', () => {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { messagesOf } from '../../../../harness/lint.js';
 import { kafkajs } from '../../../../harness/client-preludes.js';
-import { relayed, supervised } from '../../../../harness/fix-preludes.js';
+import { relayed } from '../../../../harness/fix-preludes.js';
 
-const publishing = (handler: string, called = supervised): string =>
+const publishing = (handler: string, called = (code: string) => code): string =>
   called(`
 export async function publish(record, response) {
   const tx = await producer.transaction();
@@ -124,11 +124,11 @@ it.each(['await response.rollback();', 'response.pending.push(record);'])(
 );
 
 it.each([
-  "try { await tx.abort(); } catch { return 'unknown'; } return 'not sent';",
+  'try { await tx.abort(); } catch { return; } throw error;',
   'await tx.abort().catch(console.warn).finally(() => response.end()); throw error;',
   "await Promise.all([tx.abort(), metrics.increment('failures')]); throw error;",
 ])('does not skip an abort on which other code depends: %s', (handler) => {
-  const reports = messagesOf(kafkajs(publishing(handler, (code) => code)), 'program.js');
+  const reports = messagesOf(kafkajs(publishing(handler)), 'program.js');
 
   expect(
     reports.filter(({ ruleId }) => ruleId?.endsWith('after-commit')).map(({ suggestions }) => suggestions),
