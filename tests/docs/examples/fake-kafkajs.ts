@@ -55,6 +55,7 @@ export class FakeProducer {
         this.offsets.push(...topics.flatMap(({ partitions }) => partitions.map(({ offset }) => offset)));
         await this.#do('sendOffsets');
       },
+      isActive: () => !ended,
       commit: () => end('commit'),
       abort: () => end('abort'),
     };
@@ -67,6 +68,7 @@ export interface FakeTransaction {
   sendOffsets(offsets: {
     readonly topics: readonly { readonly partitions: readonly { readonly offset: unknown }[] }[];
   }): Promise<void>;
+  isActive(): boolean;
   commit(): Promise<void>;
   abort(): Promise<void>;
 }
