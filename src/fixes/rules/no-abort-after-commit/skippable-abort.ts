@@ -86,8 +86,8 @@ const hidesIsActive = oncePer((source: Source): boolean =>
 function activeTestOf(context: FixContext, abort: TSESTree.Node): string | undefined {
   const { sourceCode } = context;
   // Confluent's `isActive()` stays true, so the client must be kafkajs.
-  if (!profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd || hidesIsActive(sourceCode))
-    return undefined;
+  const { stuckAfterFailedEnd } = profileOf(clientOf(context)).behaviour;
+  if (!stuckAfterFailedEnd || hidesIsActive(sourceCode)) return undefined;
   // A helper in another file has no `isActive()`.
   if (abort.type !== T.CallExpression || directOperationsAt(context, abort).size === 0) return undefined;
 
