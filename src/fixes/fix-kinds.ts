@@ -24,9 +24,10 @@ const NEW_ERROR =
 const WIDER_RECOVERY =
   'Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.';
 const NEW_ABORT =
-  'Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.';
+  'Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.';
 const NEW_BRANCH = 'Records can be lost or duplicated by the code that then runs, so review it.';
-const NEW_WAIT = 'Records can be lost or duplicated if other code changes them during the wait.';
+const NEW_WAIT =
+  'Records can be lost or duplicated by the code that then runs, or by changes during the wait.';
 const NEW_LOOP =
   'Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.';
 
@@ -74,7 +75,7 @@ export const FIX_KINDS = {
   beginBefore: editorFix('Begin the transaction before the `try`.', NEW_ABORT),
   checkActive: editorFix(
     'Abort only if `{{test}}`.',
-    'Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+    'Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
   ),
   guard: editorFix(
     "Log the abort's error, and go on with the original one.",
@@ -101,7 +102,10 @@ export const FIX_KINDS = {
   loop: editorFix('Replace `{{name}}` with a `for...of` loop.', NEW_LOOP),
   inTurn: editorFix('Await each send before the next.', NEW_LOOP),
   rename: editorFix('Call `{{name}}()` instead.', NEW_BRANCH),
-  sendInside: editorFix('Send through `{{name}}`.', 'The record is then lost if the transaction is aborted.'),
+  sendInside: editorFix(
+    'Send through `{{name}}`.',
+    'The record is then lost if the transaction is aborted, and duplicated if it is resent after a failed commit.',
+  ),
 
   // Offsets and settings
   addOne: editorFix('Add one to the offset.', 'A record is lost if this is already the next offset.'),

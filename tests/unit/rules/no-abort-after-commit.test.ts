@@ -186,7 +186,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -258,7 +258,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -414,7 +414,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

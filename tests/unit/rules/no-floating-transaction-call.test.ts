@@ -130,7 +130,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -171,7 +171,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },
@@ -201,7 +201,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },
@@ -372,7 +372,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },
@@ -433,7 +433,7 @@ setInterval(async () => {
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },

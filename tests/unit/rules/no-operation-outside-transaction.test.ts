@@ -96,7 +96,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendInside',
-              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted.',
+              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted, and duplicated if it is resent after a failed commit.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -131,7 +131,7 @@ export async function publish(messages, topicMessages) {
           suggestions: [
             {
               messageId: 'sendInside',
-              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted.',
+              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted, and duplicated if it is resent after a failed commit.',
               output: kafkajs(`
 export async function publish(messages, topicMessages) {
   const transaction = await producer.transaction();
@@ -167,7 +167,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendInside',
-              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted.',
+              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted, and duplicated if it is resent after a failed commit.',
               output: platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
@@ -277,7 +277,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'sendInside',
-              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted.',
+              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted, and duplicated if it is resent after a failed commit.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

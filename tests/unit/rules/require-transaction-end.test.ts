@@ -144,7 +144,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'wrap',
-              desc: 'Abort the transaction if anything fails before the commit. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+              desc: 'Abort the transaction if anything fails before the commit. Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -271,7 +271,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+              desc: 'Abort the transaction before leaving. Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.',
               output: kafkajs(`
 export async function publish(order) {
   const transaction = await producer.transaction();
@@ -399,7 +399,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+              desc: 'Abort the transaction before leaving. Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.',
               output: confluent(`
 export async function publish(order) {
   await producer.transaction();

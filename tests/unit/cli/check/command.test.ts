@@ -33,7 +33,7 @@ describe('kafka-transactions check', () => {
       '  6 │ tx.commit();',
       '    │ ^^^^^^^^^^^',
       '  help: Await it.',
-      '  editor fix: Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+      '  editor fix: Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
       '',
       `To read about a rule: kafka-transactions rule ${RULE}`,
       '',

@@ -28,7 +28,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },
@@ -55,7 +55,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },
@@ -84,7 +84,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },
@@ -218,7 +218,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },
@@ -246,7 +246,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'makeAsync',
-              desc: 'Make the function async and add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Make the function async and add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },
@@ -271,7 +271,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'await',
-              desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+              desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
             },
           ],
         },

@@ -27,7 +27,7 @@ new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOut
           suggestions: [
             {
               messageId: 'sendInside',
-              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted.',
+              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted, and duplicated if it is resent after a failed commit.',
             },
           ],
         },
@@ -55,7 +55,7 @@ new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOut
           suggestions: [
             {
               messageId: 'sendInside',
-              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted.',
+              desc: 'Send through `transaction`. The record is then lost if the transaction is aborted, and duplicated if it is resent after a failed commit.',
             },
           ],
         },

@@ -30,7 +30,7 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+              desc: 'Abort the transaction before leaving. Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.',
             },
           ],
         },
@@ -65,7 +65,7 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
           suggestions: [
             {
               messageId: 'wrap',
-              desc: 'Abort the transaction if anything fails before the commit. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+              desc: 'Abort the transaction if anything fails before the commit. Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.',
             },
           ],
         },
@@ -96,7 +96,7 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
           suggestions: [
             {
               messageId: 'beginBefore',
-              desc: 'Begin the transaction before the `try`. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+              desc: 'Begin the transaction before the `try`. Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.',
             },
           ],
         },
@@ -145,7 +145,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'beginBefore',
-              desc: 'Begin the transaction before the `try`. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+              desc: 'Begin the transaction before the `try`. Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.',
             },
           ],
         },
@@ -193,7 +193,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving. Records are lost if a caller skips them after an error, or reuses a kafkajs or Platformatic producer after a failed send.',
+              desc: 'Abort the transaction before leaving. Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.',
             },
           ],
         },

@@ -9,7 +9,7 @@ import { project } from '../../../harness/temporary-project.js';
 import { messagesOf } from '../../../harness/lint.js';
 
 const CAUTION =
-  'Records are duplicated if your code resends them after a failed commit, which may have succeeded.';
+  'Records are lost if your code skips them after a failed commit, and duplicated if it resends them.';
 const LONG_NAME = 'transaction'.repeat(20);
 
 const publisher = (tx: string): string => `${KAFKAJS}export async function save(value) {

@@ -50,7 +50,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -87,7 +87,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -117,7 +117,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -146,7 +146,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -195,7 +195,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -225,7 +225,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -255,7 +255,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -284,7 +284,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -312,7 +312,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -343,7 +343,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -490,7 +490,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },
@@ -519,7 +519,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are duplicated if your code resends them after a failed commit, which may have succeeded.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
             },
           ],
         },

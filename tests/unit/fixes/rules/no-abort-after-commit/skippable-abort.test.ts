@@ -97,7 +97,7 @@ it('does not let an abort that is now awaited skip a rollback', () => {
 
   expect(offersIn(program('tx.abort()'))).toEqual([
     {
-      desc: 'Add `await`. Records can be lost or duplicated if other code changes them during the wait.',
+      desc: 'Add `await`. Records can be lost or duplicated by the code that then runs, or by changes during the wait.',
       output: program(`await tx.abort()${GUARD}`),
     },
   ]);
