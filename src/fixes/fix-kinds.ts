@@ -21,7 +21,7 @@ const FAILED_SEND =
   'Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.';
 const NEW_ERROR =
   'Records are lost if a caller skips them, and duplicated if it resends after a failed commit, so check that each caller handles the error.';
-const WIDER_RECOVERY =
+const AFTER_COMMIT =
   'Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.';
 const NEW_ABORT =
   'Records can be lost if a caller skips them or reuses the producer after a failed send, and duplicated if it repeats committed work.';
@@ -62,21 +62,18 @@ export const FIX_KINDS = {
     'Set a non-zero exit code.',
     'Records can be duplicated if a supervisor then runs the script again.',
   ),
-  makeDefault: editorFix('Use the branch for application-recoverable errors as the default.', WIDER_RECOVERY),
+  makeDefault: editorFix('Use the branch for application-recoverable errors as the default.', AFTER_COMMIT),
   recoverByDefault: editorFix(
     'Run the code that replaces the producer for unknown errors too.',
-    WIDER_RECOVERY,
+    AFTER_COMMIT,
   ),
-  addAwait: editorFix('Add `await`.', WIDER_RECOVERY),
+  addAwait: editorFix('Add `await`.', AFTER_COMMIT),
 
   // Aborts
   abortBefore: editorFix('Abort the transaction before leaving.', NEW_ABORT),
   wrap: editorFix('Abort the transaction if anything fails before the commit.', NEW_ABORT),
   beginBefore: editorFix('Begin the transaction before the `try`.', NEW_ABORT),
-  checkActive: editorFix(
-    'Abort only if `{{test}}`.',
-    'Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
-  ),
+  checkActive: editorFix('Abort only if `{{test}}`.', AFTER_COMMIT),
   guard: editorFix(
     "Log the abort's error, and go on with the original one.",
     'Records can be lost or duplicated if your code then retries with the same producer.',

@@ -186,7 +186,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -258,7 +258,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -414,7 +414,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

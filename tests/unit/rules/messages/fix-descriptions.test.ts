@@ -9,7 +9,7 @@ import { project } from '../../../harness/temporary-project.js';
 import { messagesOf } from '../../../harness/lint.js';
 
 const CAUTION =
-  'Records are lost if your code skips them after a failed commit, and duplicated if it resends them.';
+  'Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.';
 const LONG_NAME = 'transaction'.repeat(20);
 
 const publisher = (tx: string): string => `${KAFKAJS}export async function save(value) {

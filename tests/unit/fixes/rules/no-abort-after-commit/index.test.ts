@@ -50,7 +50,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -87,7 +87,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -117,7 +117,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -146,7 +146,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -195,7 +195,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -225,7 +225,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -255,7 +255,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -284,7 +284,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -312,7 +312,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -343,7 +343,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -490,7 +490,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
@@ -519,7 +519,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code skips them after a failed commit, and duplicated if it resends them.',
+              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
             },
           ],
         },
