@@ -67,8 +67,9 @@ function unlessWorkIsSkipped(
   node: TSESTree.Node,
   further: Applicability,
 ): Applicability {
-  const onlyEndsScript = further === ENDS_SCRIPT;
-  return skipsCleanup(context, node, onlyEndsScript) || endsLoop(context, node) ? SKIPS_WORK : further;
+  return skipsCleanup(context, node, further === ENDS_SCRIPT) || endsLoop(context, node)
+    ? SKIPS_WORK
+    : further;
 }
 
 /**

@@ -53,9 +53,8 @@ export const outdatesProse = (context: FixContext, change: Change, removesRetry:
 
 /** The attempt may also await other work, such as a database call, which would lose its retry too. */
 export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Node): Applicability {
-  const { analysis, finding } = context;
   if (!awaitsUnknownCode(context, attempt)) return SAFE;
-  return fatesIn(analysis, finding.call).includes('exits') ? STOPS : NEEDS_REVIEW;
+  return fatesIn(context.analysis, context.finding.call).includes('exits') ? STOPS : NEEDS_REVIEW;
 }
 
 /** Whether a handler has a `throw`. If not, a repair that adds one lets errors escape for the first time. */

@@ -1,22 +1,16 @@
 /* What a failure must lead to after a change, for that change to be an autofix. */
 import type { ErrorOutcome, Finding } from '../../analysis/result.js';
 import { contains } from '../../support/syntax/enclosing.js';
-import type { Source } from '../candidate.js';
 import { hasFixProperty } from '../fix-properties.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
 import { isGivenProducer } from '../preconditions/possible-callers.js';
 import { breakagesOf, type Breakage } from './breakages.js';
 import { errorOutcomesOf, RECOVERED, type Analyses } from './recovery.js';
 
-/** @param sources - The linted file, and the changed one. */
-export function keepsPromiseOfAutofix(
-  finding: Finding,
-  analyses: Analyses,
-  sources: { readonly linted: Source; readonly source: Source },
-): boolean {
-  if (keepsBrokenProducerInConsumer(finding, analyses, sources.source)) return false;
+export function keepsPromiseOfAutofix(finding: Finding, analyses: Analyses): boolean {
+  if (keepsBrokenProducerInConsumer(finding, analyses)) return false;
   if (finding.deadTest) return true; // no error has reached the code that goes
-  if (finding.kind === 'resend') return failsCleanly(finding, analyses, sources.linted);
+  if (finding.kind === 'resend') return failsCleanly(finding, analyses);
   return finding.kind !== 'abort-loop' || endsAsBefore(finding, analyses);
 }
 
@@ -24,7 +18,7 @@ export function keepsPromiseOfAutofix(
  * Whether a send that has lost its resend makes the function reject. That must have aborted or recovered, or
  * leave the producer to the caller that has passed it in.
  */
-function failsCleanly(finding: Finding, { after, toOld }: Analyses, linted: Source): boolean {
+function failsCleanly(finding: Finding, { after, toOld, linted }: Analyses): boolean {
   const outcomes = errorOutcomesOf(finding, after, toOld);
   const isSettled = ({ fate, isAborted }: ErrorOutcome): boolean =>
     isAborted || RECOVERED.includes(fate) || (fate === 'returned' && isGivenProducer(linted, finding.call));
@@ -47,11 +41,11 @@ function endsAsBefore(finding: Finding, { before, after, toOld }: Analyses): boo
 }
 
 /** Whether a consumer's callback keeps a broken producer, with no report left to say so. */
-function keepsBrokenProducerInConsumer(finding: Finding, { after }: Analyses, source: Source): boolean {
+function keepsBrokenProducerInConsumer(finding: Finding, { after, changedSource }: Analyses): boolean {
   const needsRecovery = ({ kind }: Finding): boolean => hasFixProperty(kind, 'needs-recovery');
   if (!needsRecovery(finding) || after.allFindings.some(needsRecovery)) return false;
 
-  const consumers = after.entryPoints.filter(({ node }) => isConsumerCallback(source, node));
+  const consumers = after.entryPoints.filter(({ node }) => isConsumerCallback(changedSource, node));
   const isOfFinding = ({ operation, rows }: Breakage): boolean =>
     operation === finding.operation && [...finding.rows].some((row) => rows.includes(row));
   return breakagesOf(consumers, (offset) => offset).some(

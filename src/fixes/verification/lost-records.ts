@@ -16,16 +16,16 @@ import type { Proposal } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
 import { errorOutcomesOf, inCallers, type Analyses, type Paths } from './recovery.js';
 
-/** Names what a path does with a failure, or returns undefined if that is of no interest. */
-type Classifier = (outcome: ErrorOutcome) => string | undefined;
+/** Names the things of interest that a path does with a failure. */
+type Classifier = (outcome: ErrorOutcome) => readonly string[];
 
 const OF_TRANSACTION = ['begin', 'send', 'sendOffsets', 'commit'];
 
 /** Whether a path drops a failure, and how it then makes the next transaction possible. */
 const freesAndDrops: Classifier = ({ operation, isSurfaced, isAborted, fate }) => {
-  if (isSurfaced || !OF_TRANSACTION.includes(operation)) return undefined;
-  if (fate === 'replaced') return 'replaces';
-  return isAborted ? 'aborts' : 'drops';
+  if (isSurfaced || !OF_TRANSACTION.includes(operation)) return [];
+  if (fate === 'replaced') return ['drops', 'replaces'];
+  return isAborted ? ['drops', 'aborts'] : ['drops'];
 };
 
 /**
@@ -35,11 +35,10 @@ const freesAndDrops: Classifier = ({ operation, isSurfaced, isAborted, fate }) =
 const reusesAfterAbort: Classifier = ({ operation, client, isAborted, isReused, hasPendingRecord }) => {
   const isAtRisk =
     breaksOnFailedSend(client) || (hasPendingRecord && profileOf(client).behaviour.losesRecordAfterAbort);
-  return operation === 'send' && isAtRisk && isAborted && isReused ? 'reuses' : undefined;
+  return operation === 'send' && isAtRisk && isAborted && isReused ? ['reuses'] : [];
 };
 
-const anyEnding: Classifier = ({ fate, isAborted, isSurfaced, isFailure }) =>
-  [fate, isAborted, isSurfaced, isFailure].join();
+const anyEnding: Classifier = (end) => [[end.fate, end.isAborted, end.isSurfaced, end.isFailure].join()];
 
 /** One text for each call, error and class. A call is known by its end, which an edit of its callee keeps. */
 function classified({ entryPoints }: Paths, classify: Classifier, toOld: ToOld = (at) => at): string[] {
@@ -47,9 +46,8 @@ function classified({ entryPoints }: Paths, classify: Classifier, toOld: ToOld =
     .flatMap(({ outcomes }) => outcomes)
     .flatMap((outcome) => {
       const { call, operation, rows } = outcome;
-      const name = classify(outcome);
       const at = toOld(call.range[1] - 1) ?? 'new';
-      return name === undefined ? [] : [...rows].map((row) => `${at} ${operation} ${row} ${name}`);
+      return classify(outcome).flatMap((name) => [...rows].map((row) => `${at} ${operation} ${row} ${name}`));
     });
 }
 

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { CONFLUENT, consumed, CONSUMER, WRITE } from '../../../harness/fix-preludes.js';
 import { messagesOf } from '../../../harness/lint.js';
 
-/** What the only report of a program offers. */
+/** What the report of a program's swallowed error offers. */
 function offerIn(code: string): 'autofix' | 'suggestion' | 'nothing' {
   const messages = messagesOf(`${CONFLUENT}\n${WRITE}\n${code}`, 'program.ts', 'recommended').filter(
-    ({ severity }) => severity === 2,
+    ({ ruleId }) => /recoverable-path|failed-send|rewind/.test(ruleId ?? ''),
   );
   expect(messages).toHaveLength(1);
   const { fix, suggestions: [first] = [] } = messages[0] ?? {};
