@@ -1,12 +1,5 @@
 /* Facts about a client that follow from the fields of its profile. */
-import {
-  membersOf,
-  methodsOf,
-  profileOf,
-  variantsInAnyStyle,
-  type ClientId,
-  type MethodMember,
-} from './index.js';
+import { membersOf, methodsOf, profileOf, variantsInAnyStyle, type ClientId } from './index.js';
 
 /** Whether a producer is known only by its methods, so that its package and its settings are unknown. */
 export const isUnidentified = (client: ClientId): boolean => profileOf(client).versions.length === 0;
@@ -34,15 +27,11 @@ export const canResumeAbort = (client: ClientId): boolean =>
 /** The name of the method that closes a producer: `close` or `disconnect`. */
 export const closeMethodOf = (client: ClientId): string => methodsOf(client, 'close')[0]?.name ?? 'close';
 
-const hasMethod = (client: ClientId, test: (method: MethodMember) => boolean): boolean =>
-  membersOf(client).some(({ member }) => member.is === 'method' && test(member));
-
 /** Whether a commit gives its error only to a callback. */
 export const commitsWithCallback = (client: ClientId): boolean =>
-  hasMethod(client, ({ operation, style }) => operation === 'commit' && style === 'callback');
-
-/** Whether a transaction can be given up without telling the broker. */
-export const canCancel = (client: ClientId): boolean => hasMethod(client, ({ role }) => role === 'local-end');
+  membersOf(client).some(
+    ({ member }) => member.is === 'method' && member.operation === 'commit' && member.style === 'callback',
+  );
 
 /** Whether a send can be refused because a local queue is full. */
 export const hasSendQueue = (client: ClientId): boolean =>
