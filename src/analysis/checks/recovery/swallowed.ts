@@ -22,14 +22,19 @@ import { creationSiteOf } from '../../domain/values.js';
 import { errorsIn } from '../../engine/errors/error-flow.js';
 import type { Exit, Frame } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
-import { lastingVariants, unabortableVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
+import {
+  lastingVariants,
+  unabortableVariants,
+  unknownVariants,
+  variantsOfMistake,
+} from '../../kafka/errors/effects.js';
 import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import type { DetailOf } from '../finding-kind.js';
 import { ListedFatalErrors } from './listed-fatal-errors.js';
 import { divergence, userSite } from '../queries/report-sites.js';
 import { isGuarded } from '../queries/sole-error.js';
-import { isUnrecovered } from './fates/fate.js';
+import { isKeptInCall, isUnrecovered } from './fates/fate.js';
 
 /** An error that a path has caught and not passed on. Other paths may still show a recovery. */
 interface CaughtError {
@@ -227,9 +232,11 @@ export const swallowed: Check = (context) => {
     // After `if (isFenced(error)) throw error; return false;`, callers take `false` to mean "carry on". Such
     // a handler signals a fatal error by throwing, so its result is no signal.
     const ignoresResult = fatalLists.omits(origin);
+    // A producer that still works may be kept after an error that the handler names, but not by default.
+    const isDefault = error.table !== undefined && (origin.mask & unknownVariants(error.table)) !== 0n;
     // Other code may recover, or be told by `isHealthy = false`, or get the error from `onError?.(error)`.
     return (
-      fates.silenceReasonOf(error, origin, isUnrecovered) ??
+      fates.silenceReasonOf(error, origin, isDefault ? isUnrecovered : isKeptInCall) ??
       fates.failureSignalOf(origin, error, ignoresResult) ??
       (fates.isHandledOnSomePath(origin) ? silenceReasonAt(origin.handler, 'other-path') : undefined)
     );

@@ -35,6 +35,28 @@ describe("a successful abort with Confluent's client", () => {
   });
 
   it.each([
+    ['!== KafkaJS.ErrorCodes.ERR_MSG_SIZE_TOO_LARGE', []],
+    ['=== KafkaJS.ErrorCodes.ERR__FENCED', ['require-application-recoverable-path']],
+  ])('lets a loop go on only after an error that it names: throws if `code %s`', (test, rules) => {
+    const code = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+      /** @param {KafkaJS.Producer} producer */
+      export async function replay(producer, records) {
+        for (const record of records) {
+          const tx = await producer.transaction();
+          try { await tx.send(record); }
+          catch (error) {
+            await tx.abort().catch(() => { throw error; });
+            if (error.code ${test}) throw error;
+            continue;
+          }
+          await tx.commit();
+        }
+      }`;
+
+    expect(rulesIn(code)).toEqual(rules);
+  });
+
+  it.each([
     [EXITING, false],
     [`${LOGGING} await renew();`, true],
   ])('shows that the commit has failed, so that a retry after `%s` is a replay: %s', (abort, isReplay) => {
