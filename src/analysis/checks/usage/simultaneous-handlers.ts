@@ -10,7 +10,7 @@
  */
 import { appendTo } from '../../../support/multimap.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { newMark, type Fact } from '../../domain/state.js';
+import { newMark, type Fact, type State } from '../../domain/state.js';
 import { stops } from '../../domain/stopping-methods.js';
 import { libraryNameOf, union, type Value } from '../../domain/values.js';
 import { runsBesideOthers } from '../../engine/entry-points/concurrency.js';
@@ -45,6 +45,8 @@ export class SimultaneousHandlers {
   readonly #ofProducer = new Map<Value, readonly Start[]>();
   /** For each producer, the first decorated method that has used it, such as one with `@Process('a')`. */
   readonly #decorated = new Map<Value, Value>();
+  /** The producers that are created after a handler has started. A loop may make one for each handler. */
+  readonly #createdLater = new Set<Value>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
@@ -56,6 +58,10 @@ export class SimultaneousHandlers {
       for (const handler of state.get(arg)?.fields.values() ?? []) appendTo(this.#ofHandler, handler, start);
       appendTo(this.#ofHandler, arg, start);
     }
+  }
+
+  noteCreation(state: State, producer: Value): void {
+    if (state.marks & RUNNING) this.#createdLater.add(producer);
   }
 
   /** Records a call such as `consumer.run({ eachMessage })`. */
@@ -85,7 +91,7 @@ export class SimultaneousHandlers {
   /** Records that the running handler uses a producer, and says with which kind of handler it shares that. */
   noteUse(producer: Value): 'consumers' | 'jobs' | undefined {
     const { entry } = this.interpreter;
-    if (!entry) return undefined;
+    if (!entry || this.#createdLater.has(producer)) return undefined;
     if (entry.isDecoratedWorker) {
       const first = this.#decorated.get(producer) ?? entry.callee;
       this.#decorated.set(producer, first);

@@ -74,3 +74,19 @@ it.each([
 ])('accepts %s', (_, code) => {
   expect(rulesWith(code)).toEqual([]);
 });
+
+it.each([
+  ['producer', ['no-concurrent-transactions']],
+  ['kafka.producer({ transactionalId: name, idempotent: true, maxInFlightRequests: 1 })', []],
+])('judges workers that a loop starts, each with `%s`', (creation, rules) => {
+  const code = `for (const name of ['a', 'b']) {
+    const own = ${creation};
+    await own.connect();
+    new Worker(name, async (job) => {
+      try { const tx = await own.transaction(); await tx.send(job.data); await tx.commit(); }
+      catch { process.exit(1); }
+    });
+  }`;
+
+  expect(rulesWith(code)).toEqual(rules);
+});
