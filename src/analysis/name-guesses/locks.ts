@@ -9,7 +9,7 @@ const isQuery = (nameOrQuery: string): boolean => /\s/.test(nameOrQuery);
  * overlapping transactions. The words `block` and `clock` do not count.
  */
 export const looksLikeLock = (name: string): boolean =>
-  /^(?:wait|take|once|setnx)$|^waitFor/i.test(name) ||
+  /^(?:wait|take|once|setnx|forUpdate)$|^waitFor/i.test(name) ||
   wordsIn(name).some((word) => /(?<![bc])lock|^acquire$|mutex|semaphore|^leases?$/.test(word));
 
 /**
@@ -45,6 +45,9 @@ export const looksLikeReading = (nameOrQuery: string): boolean =>
  */
 export const looksLikeClaim = (path: readonly string[]): boolean =>
   wordsIn(path.at(-1) ?? '').includes('claim');
+
+/** `jobs.tryStart(name)` may take a lock. This can remove a report of overlapping transactions. */
+export const looksLikeAttempt = (name: string): boolean => wordsIn(name)[0] === 'try';
 
 /**
  * `jobs.updateMany(…)` and `UPDATE … RETURNING id` write, so they may claim a row. This can remove a report

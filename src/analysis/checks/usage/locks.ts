@@ -43,7 +43,7 @@ import type { Observer } from '../../kafka/events.js';
 import { isLibraryModel } from '../../models/index.js';
 import { isRequestBody } from '../../models/request-bodies.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import { ReleasedWaits } from './released-waits.js';
+import { hasWritingSql, ReleasedWaits } from './released-waits.js';
 import { CALLED_NEXT, SharedFlags } from './shared-flags.js';
 import { SkippedHelpers } from './skipped-helpers.js';
 import { divergence, isBefore } from '../queries/report-sites.js';
@@ -98,10 +98,6 @@ const isFlagOrPromise = (value: Value): boolean =>
 /** Matches library names such as `pg:Pool().query().rows.length`, `….rowCount` and `….prepare().get()`. */
 const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\)\.get\(\)$/;
 
-/** A statement that writes, such as `UPDATE … RETURNING id`, may claim a row for one run. */
-const hasWritingSql = (value: Value): boolean =>
-  value.kind === 'term' ? value.args.some(hasWritingSql) : looksLikeWriting(constantTextOf(value) ?? '');
-
 /** Whether a test asks if a query has found rows. Two overlapping runs both find them, so that is no lock. */
 const isTestOfQuery = (test: Value): boolean =>
   test.kind === 'term' && ['!', '===', 'nullish'].includes(test.op)
@@ -124,13 +120,14 @@ class Locks {
   readonly #sites = new Set<Site>();
   /** The calls of a client's `connect()`. */
   readonly #connects = new Set<Site>();
-  readonly #waits = new ReleasedWaits();
+  readonly #waits: ReleasedWaits;
   readonly #helpers: SkippedHelpers;
   readonly #flags: SharedFlags;
   /** For each begin, the flags before it that turn out to be locks. */
   readonly #flagLocks = new Map<Site, () => Site[]>();
 
   constructor(private readonly interpreter: Interpreter) {
+    this.#waits = new ReleasedWaits(interpreter);
     this.#flags = new SharedFlags(interpreter);
     this.#helpers = new SkippedHelpers(interpreter, MAY_HOLD_LOCK, ({ state, site }) => {
       this.#noteLock(state, site, 'lock-name');
@@ -182,7 +179,8 @@ class Locks {
   }
 
   readonly observer: Observer = {
-    branched: (_state, test, { loopExit }, site) => {
+    branched: (state, test, { loopExit }, site) => {
+      if (!state.hasTransactionOrError && !loopExit) this.#waits.noteTest(test, site);
       // The owner of `gate.isBusy` may be an import or an injected object that the analysis has not read.
       for (const name of partsOf(test).flatMap((part) => fieldNameOf(part) ?? [])) this.#flags.noteRead(name);
       // A test of a shared or a local flag, as in `if (isBusy) return`. A loop's own test does not count.

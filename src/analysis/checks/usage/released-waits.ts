@@ -3,16 +3,34 @@
  *
  *   const ticket = await gate.enter(); …; ticket.leave();  // or `ticket()`, or `using ticket = …`
  *   await gate.enter(); …; gate.leave();
+ *   if (!gate.tryEnter()) return; …; gate.leave();
+ *   if (!(await jobs.claim(name))) return; …; await jobs.complete(name);
  *
  * `await db.insert(row); …; await db.update(row);` releases nothing, because the second call has an argument.
+ * That is allowed only after a claim: a write or an attempt whose result is tested.
  * It makes no difference whether the object comes from a library, another module or an injection.
  */
 import { addTo } from '../../../support/multimap.js';
 import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
-import { fieldNameOf, libraryNameOf, nameIn, ownersOf, untyped, type Value } from '../../domain/values.js';
-import type { Invocation } from '../../engine/interpreter.js';
+import {
+  fieldNameOf,
+  libraryNameOf,
+  nameIn,
+  ownersOf,
+  partsOf,
+  constantTextOf,
+  untyped,
+  type Value,
+} from '../../domain/values.js';
+import type { Interpreter, Invocation } from '../../engine/interpreter.js';
 import { isCallResult } from '../../engine/promises.js';
-import { looksLikeDatabaseEnd, looksLikeReading, looksLikeRelease } from '../../name-guesses/locks.js';
+import {
+  looksLikeAttempt,
+  looksLikeDatabaseEnd,
+  looksLikeReading,
+  looksLikeRelease,
+  looksLikeWriting,
+} from '../../name-guesses/locks.js';
 
 /** The object of a method. A library's name stands for it, as in `async-sema:Sema().`. */
 function objectOf(callee: Value): Value | string | undefined {
@@ -22,6 +40,15 @@ function objectOf(callee: Value): Value | string | undefined {
   // The functions that one of the project's modules exports need not belong together.
   return receiver && nameIn(receiver, 'module') === undefined ? untyped(receiver) : undefined;
 }
+
+const calleeOf = (result: Value): Value | undefined => ownersOf(result).find((owner) => !isCallResult(owner));
+
+const methodNameOf = (callee: Value | undefined): string =>
+  (callee && (libraryNameOf(callee)?.split(/[.:]/).at(-1) ?? fieldNameOf(callee))) ?? '';
+
+/** A statement that writes, such as `UPDATE … RETURNING id`, may claim a row for one run. */
+export const hasWritingSql = (value: Value): boolean =>
+  value.kind === 'term' ? value.args.some(hasWritingSql) : looksLikeWriting(constantTextOf(value) ?? '');
 
 /** Whether a call may be the one that releases a lock. `response.json()` and `work.commit()` are not. */
 function mayRelease({ args, code }: Invocation): boolean {
@@ -40,29 +67,42 @@ export class ReleasedWaits {
   readonly #callees = new Map<Site, Value | undefined>();
   /** For each wait, the calls that may release it. */
   readonly #releases = new Map<Site, Set<Site>>();
+  readonly #claims = new Set<Site>();
+
+  constructor(private readonly interpreter: Interpreter) {}
 
   /** Records that the result of an unknown call is awaited before a transaction. */
   noteWait(promise: Value, site: Site): void {
-    const callee = ownersOf(promise).find((owner) => !isCallResult(owner));
+    const callee = calleeOf(promise);
     // `await users.findById(id)` only reads, even if `user.save()` follows.
-    const name = callee && (libraryNameOf(callee)?.split(/[.:]/).at(-1) ?? fieldNameOf(callee));
-    if (looksLikeReading(name ?? '')) return;
+    if (looksLikeReading(methodNameOf(callee))) return;
     this.#callees.set(site, callee);
     addTo(this.#waits, site, site);
     const object = callee && objectOf(callee);
     if (object) addTo(this.#waits, object, site);
   }
 
+  /** Records a test before a transaction. A call whose result it reads may have tried to take a lock. */
+  noteTest(test: Value, site: Site): void {
+    const parts = partsOf(test).map((part) => this.interpreter.awaited.get(part) ?? part);
+    const result = parts.find(isCallResult);
+    if (!result) return;
+    this.noteWait(result, site);
+    const name = methodNameOf(calleeOf(result));
+    if (looksLikeAttempt(name) || looksLikeWriting(name) || hasWritingSql(result)) this.#claims.add(site);
+  }
+
   noteCall(callee: Value, call: Invocation): void {
     const { state, site, receiver } = call;
-    if (!state.sessions.some(({ end }) => end) || !mayRelease(call)) return;
+    if (!state.sessions.some(({ end }) => end)) return;
     // The result of an `await` has the site of that wait.
     const awaits = [callee, receiver]
       .map(untyped)
       .flatMap((value) => (value.kind === 'term' && value.op === 'await' ? [value.site] : []));
     for (const key of [objectOf(callee), ...awaits]) {
       for (const wait of this.#waits.get(key) ?? []) {
-        if (this.#callees.get(wait) !== callee) addTo(this.#releases, wait, site);
+        const isRelease = this.#claims.has(wait) || (mayRelease(call) && this.#callees.get(wait) !== callee);
+        if (isRelease) addTo(this.#releases, wait, site);
       }
     }
   }

@@ -89,8 +89,9 @@ export class SkippedHelpers {
    * the running helpers. In `acquireLock()`, a call that only reads, such as `fetch(url)`, counts only if the
    * helper contains a `throw`.
    */
-  namesLock({ state, code, args }: Invocation): boolean {
-    const texts = args
+  namesLock({ state, code, receiver, args }: Invocation): boolean {
+    // The receiver may have arguments too, as in `db('locks').insert(row)`.
+    const texts = (isCallResult(receiver) ? [receiver, ...args] : args)
       .map((arg) => structuralValueOf(this.interpreter.values, state, arg))
       .flatMap((arg) => [arg, ...partsOf(arg).flatMap((part) => (part.kind === 'term' ? part.args : []))])
       .map((part) => (part.kind === 'term' ? part.name : (constantTextOf(part) ?? '')));

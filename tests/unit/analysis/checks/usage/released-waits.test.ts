@@ -40,6 +40,8 @@ describe.each(Object.entries(LAYOUTS))('an object from %s', (_, layout) => {
   it.each([
     ['await it.order.create(input);', ''],
     ['await it.save(input);', 'await it.update(input);'],
+    ['if (!(await it.update(input))) return;', ''],
+    ['if (!(await it.save(input))) return;', 'await it.update(input);'],
     ['const work = await it.begin();', 'await work.commit();'],
     ['const user = await it.findById(input.id);', 'await user.save();'],
     ["if (!it.isReady) throw new Error('not ready');", 'it.last = input.id;'],
@@ -53,9 +55,36 @@ describe.each(Object.entries(LAYOUTS))('an object from %s', (_, layout) => {
     ['using ticket = await it.enter();', ''],
     ['await it.enter();', 'it.leave();'],
     ['const turn = await it.enter(input.id);', 'it.release(turn);'],
+    ['if (!it.enter()) return;', 'it.leave();'],
+    ["if (!it.tryStart('orders')) return;", "it.finish('orders');"],
+    ["if (!(await it.claim('orders'))) return;", "await it.complete('orders');"],
+    [
+      "const { rowCount } = await it.query('UPDATE jobs SET running = true WHERE NOT running'); if (!rowCount) return;",
+      "await it.query('UPDATE jobs SET running = false');",
+    ],
+    ["await it.table('producers').forUpdate().first();", ''],
+    [
+      "await it.collection('locks').insertOne({ _id: 1 });",
+      "await it.collection('locks').deleteOne({ _id: 1 });",
+    ],
     ["await it.query('SELECT pg_advisory_lock(7)');", ''],
     ["if (it.isBusy) throw new Error('busy'); it.isBusy = true;", 'it.isBusy = false;'],
   ])('is a lock in `%s … %s`', (before, after) => {
     expect(isReported(before, after)).toBe(false);
   });
+});
+
+it.each([
+  ['status = Status.Busy;', false],
+  ['', true],
+])('takes a flag with the values of an imported enum for a lock: `%s`', (write, isReported) => {
+  const project = new TestProject({
+    'status.ts': 'export enum Status { Idle, Busy }',
+    'main.ts': `${PUBLISHER}
+      import { Status } from './status';
+      let status = Status.Idle;
+      ${route(`if (status === Status.Busy) return; ${write} await publish(input); ${write.replace('Busy', 'Idle')}`)}`,
+  });
+
+  expect(project.lint('main.ts').includes('no-concurrent-transactions')).toBe(isReported);
 });
