@@ -14,9 +14,10 @@
 import { profileOf } from '../../../clients/index.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { fieldNameOf } from '../../domain/values.js';
+import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { isCallResult } from '../../engine/promises.js';
-import { isConsumer, polledConsumerCount } from '../../kafka/consumers/polled-consumers.js';
+import { isConsumer, isPolledBatch, polledConsumerCount } from '../../kafka/consumers/polled-consumers.js';
 import type { ClientCall } from '../../kafka/events.js';
 import { about, type Check, type CheckReport } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
@@ -30,8 +31,12 @@ function bypassOf({ method }: ClientCall): DetailOf<'outside'> | undefined {
 }
 
 /** Whether unknown code has decided a branch since a begin, as in `if (!config.isTransactional())`. */
-const followsUnknownTest = ({ facts }: State, begin: Site): boolean =>
-  facts.some(({ term, site }) => isBefore(begin, site) && isCallResult(term));
+function followsUnknownTest(interpreter: Interpreter, { facts }: State, begin: Site): boolean {
+  // `records.isEmpty()` is a method of the client.
+  const isOfRecords = (test: Value): boolean =>
+    ownersOf(test).some((owner) => isPolledBatch(interpreter, owner));
+  return facts.some(({ term, site }) => isBefore(begin, site) && isCallResult(term) && !isOfRecords(term));
+}
 
 export const outside: Check = ({ interpreter, report }) => {
   const transactions = new Transactions();
@@ -62,7 +67,8 @@ export const outside: Check = ({ interpreter, report }) => {
       // A second consumer, as of a control topic, may have nothing to do with the transaction.
       if (polledConsumerCount(interpreter) > 1) return;
       for (const { client, phase, isClosed, isEscaped, begin } of state.sessions) {
-        if (phase !== 'open' || isClosed || isEscaped || !begin || followsUnknownTest(state, begin)) continue;
+        if (phase !== 'open' || isClosed || isEscaped || !begin) continue;
+        if (followsUnknownTest(interpreter, state, begin)) continue;
         if (!profileOf(client).consumer?.commitMethods?.includes(fieldNameOf(callee) ?? '')) continue;
         const call = about({ client, operation: 'sendOffsets', site });
         found.set(site, { ...call, kind: 'outside', detail: 'consumer', offender: site, related: begin });

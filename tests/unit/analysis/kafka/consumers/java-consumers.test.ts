@@ -154,17 +154,11 @@ it('accepts a consumer that advances only after the commit, and so needs no rewi
   expect(copier('./client.js', { ...changes, poll }).lint('main.js')).toEqual([]);
 });
 
-it("accepts the consumer's commit in a branch that unknown code chooses", () => {
-  const code = `export async function run(producer, consumer, config) {
-    const records = await consumer.poll(100);
-    if (config.isTransactional()) await producer.beginTransaction();
-    if (config.isTransactional()) {
-      await producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
-      await producer.commitTransaction();
-    } else {
-      await consumer.commitSync();
-    }
-  }`;
+it.each([
+  ['!connection.isTransactional()', []],
+  ['!records.isEmpty()', ['no-operation-outside-transaction']],
+])("accepts the consumer's commit only in a branch that unknown code chooses: `%s`", (test, rules) => {
+  const beforeCommit = `if (${test}) await consumer.commitSync();`;
 
-  expect(rulesIn(code)).not.toContain('no-operation-outside-transaction');
+  expect(copier('acme-kafka', { beforeCommit }).lint('main.js')).toEqual(rules);
 });
