@@ -65,7 +65,7 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   'duplicate-test': () => 'this test may find out whether the records were written',
   heartbeat: () => 'a success is followed by the same records too, so this counts as a heartbeat',
   rewind: () => 'this may move the consumer, or keep it from delivering the wrong record',
-  'dead-letter': () => 'this send counts as a dead letter for the failed record',
+  'dead-letter': () => 'this call counts as a dead letter for the failed record',
   'no-retries': () => 'this consumer has no retries, so it restarts from the committed offsets',
   'answered-refusal': () =>
     'the client refuses this abort while the commit is in doubt, and the program answers that',

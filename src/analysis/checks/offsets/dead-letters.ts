@@ -1,10 +1,14 @@
 /*
- * Records the handlers that send a record of their own, presumably a dead letter. That excuses a missing
- * rewind, unless the handler sends it in the failed transaction and then aborts that.
+ * Records the handlers that send a record of their own, presumably a dead letter, or that give the failed
+ * record to unknown code. That excuses a missing rewind, unless the handler sends it in the failed
+ * transaction and then aborts that.
  */
 import type { ErrorOrigin } from '../../domain/errors.js';
+import { reachable } from '../../domain/reachability.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
+import type { Interpreter, Invocation } from '../../engine/interpreter.js';
+import { isDeliveredData } from '../../kafka/consumers/batches.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 
@@ -43,6 +47,16 @@ export class DeadLetters {
           this.#sends.set(origin.handler, site);
         }
       }
+    }
+  }
+
+  /** Records a call such as `await saveForRetry(message)` or `await db.insert({ value: message.value })`. */
+  noteUnknownCall(interpreter: Interpreter, { state, site, args, code }: Invocation): void {
+    if (state.errors.length === 0 || !code?.isAwaited) return;
+    const given = [...reachable(interpreter.values, state, args, 'data')];
+    if (!given.some((value) => isDeliveredData(interpreter, value))) return;
+    for (const { handler } of state.errors.flatMap(({ origins }) => origins)) {
+      if (handler && isWithin(site, handler)) this.#sends.set(handler, site);
     }
   }
 

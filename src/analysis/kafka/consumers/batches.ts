@@ -66,6 +66,10 @@ export function isDelivered({ entry }: Interpreter, value: Value): boolean {
   return isHandlerArgumentField(entry, value, 'message');
 }
 
+/** Whether a value is a delivered record, or its `value`. */
+export const isDeliveredData = (interpreter: Interpreter, value: Value): boolean =>
+  isDelivered(interpreter, objectWithField(value, 'value') ?? value);
+
 /** Whether a value is the field of that name of what `eachMessage` receives. */
 export const isHandlerArgumentField = (entry: Entry | undefined, value: Value, name: string): boolean =>
   isHandlerArgument(entry, objectWithField(value, name));

@@ -110,3 +110,18 @@ describe('a flag that a handler sets', () => {
     expect(reportCount(RULE, code)).toBe(0);
   });
 });
+
+it.each([
+  ['await saveForRetry(message);', 0],
+  ['await db.insert({ topic, value: message.value });', 0],
+  ['await db.insert({ topic, offset: message.offset });', 1],
+  ['audit.note(message);', 1],
+])('takes unknown code that is awaited and gets the record for a dead letter: `%s`', (call, count) => {
+  const program = CONSUMERS['a handler'].program(
+    LAZY.open,
+    `${call} await close(); producer = await create();`,
+  );
+  const code = `import { audit, db, saveForRetry } from 'acme-store'; ${program}`;
+
+  expect(reportCount(RULE, code)).toBe(count);
+});
