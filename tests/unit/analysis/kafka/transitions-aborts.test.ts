@@ -57,6 +57,24 @@ describe("a successful abort with Confluent's client", () => {
   });
 
   it.each([
+    ['await producer.disconnect();', true],
+    ['await producer.disconnect(); await producer.connect();', true],
+    ['await renew();', false],
+  ])('does not excuse a consumer that answers a refusal with `%s`: %s', (answer, isReported) => {
+    const code = `${CREATIONS.confluent}
+      let producer = make();
+      await producer.connect();
+      async function renew() { producer = make(); await producer.connect(); }
+      await new KafkaJS.Kafka().consumer({}).run({ async eachMessage({ message }) {
+        const tx = await producer.transaction();
+        try { await tx.send({ topic: 'out', messages: [message] }); await tx.commit(); }
+        catch (error) { try { await tx.abort(); } catch { ${answer} } throw error; }
+      } });`;
+
+    expect(rulesIn(code).includes('no-defunct-producer-reuse')).toBe(isReported);
+  });
+
+  it.each([
     [EXITING, false],
     [`${LOGGING} await renew();`, true],
   ])('shows that the commit has failed, so that a retry after `%s` is a replay: %s', (abort, isReplay) => {

@@ -79,6 +79,7 @@ export function completesRecovery(event: OperationEvent, error: ErrorRecord): bo
  * way to stop a consumer or a script. In a route or a job it stops nothing: the next one is run all the same.
  */
 export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
-  if (kind === 'throw') return !behaviourOf(entry).ignoresThrow && !has(error, Status.Replaced);
+  const meansToGoOn = has(error, Status.Replaced | Status.Reconnected | Status.Usable);
+  if (kind === 'throw') return !behaviourOf(entry).ignoresThrow && !meansToGoOn;
   return kind !== 'return'; // the process exits, or a listener ends
 }
