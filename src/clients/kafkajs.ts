@@ -438,7 +438,8 @@ export const kafkajs: ClientProfile = {
     resumesAbort: false,
     abortsAfterFailedCommit: false,
     stuckAfterFailedEnd: true,
-    // src/producer/eosManager/index.js, abort(): if the first send was fenced, it sends no request, and succeeds.
+    // src/producer/eosManager/index.js, abort(): if the first send was fenced, it sends no request, and
+    // succeeds.
     abortProves: ['not-committed'],
     ongoingAfterFailedBegin: false,
     ongoingAfterFailedCommit: false,

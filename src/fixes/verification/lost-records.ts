@@ -29,8 +29,8 @@ const freesAndDrops: Classifier = ({ operation, isSurfaced, isAborted, fate }) =
 };
 
 /**
- * After a failed send and an abort, kafkajs and Platformatic can lose their next record. So can librdkafka, if
- * another record was still unacknowledged.
+ * After a failed send and an abort, kafkajs and Platformatic can lose their next record. So can librdkafka,
+ * if another record was still unacknowledged.
  */
 const reusesAfterAbort: Classifier = ({ operation, client, isAborted, isReused, hasPendingRecord }) => {
   const isAtRisk =

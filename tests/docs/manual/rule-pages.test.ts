@@ -21,15 +21,7 @@ describe.each(withExamples)('the page of %s', (name) => {
     // The page of a main rule keeps its less common cases apart from the first examples.
     const moreCases = MAIN_RULES.includes(name) ? ['More cases'] : [];
 
-    expect(headings).toEqual([
-      'Incorrect',
-      'Correct',
-      'Why',
-      'Fix',
-      ...moreCases,
-      
-      'When not to use it',
-    ]);
+    expect(headings).toEqual(['Incorrect', 'Correct', 'Why', 'Fix', ...moreCases, 'When not to use it']);
     expect(blocksUnder(text, 'Incorrect').length).toBeGreaterThan(0);
     expect(blocksUnder(text, 'Correct').length).toBeGreaterThan(0);
   });

@@ -6,7 +6,8 @@
  *
  * This check observes no events. defunct-reuse.ts and kept-producer.ts report that next transaction, and
  * findings.ts calls this function to get a second report of the same mistake, at the handler. The user sees
- * only one of the two (see precedence.ts): that of the transaction, unless `no-defunct-producer-reuse` is off.
+ * only one of the two (see precedence.ts): that of the transaction, unless `no-defunct-producer-reuse` is
+ * off.
  *
  * Reported, in a route, with that rule off:
  *   try { await transact(record); } catch { res.sendStatus(500); }

@@ -46,7 +46,7 @@ function releasesRows({ fates }: CheckContext, refusal: Refusal): boolean {
   const isRelease = (effect: Reaction): boolean => {
     const { kind, site, callee, value } = effect;
     // A call that gets the error records the failure, and `client.release()` gets no rows.
-    if (kind !== 'call' || !callee || !value || value.taint !== 0 || !isWithin(site, handler)) return false;
+    if (kind !== 'call' || !callee || value?.taint !== 0 || !isWithin(site, handler)) return false;
     if (fates.refusals.isAlsoAfterSuccess(refusal, effect) === false) return false;
     const isInFinally = isBefore(abort, site) && !isGuarded(abortError);
     return isInFinally || looksLikeRowRelease(fieldNameOf(callee) ?? '');

@@ -114,9 +114,11 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
 
     const found = { ...described, endsScript: entry.kind === 'module' };
     const { producer, handle } = session;
-    if (handle === producer)
+    if (handle === producer) {
       onProducers.push({ report: found, producer, exit: { ...exit, state: state.fork() }, isStored });
-    else if (!isStored) reports.push(found);
+    } else if (!isStored) {
+      reports.push(found);
+    }
   }
 
   /** Whether other files can reach the producer, or another function of this file may end its transaction. */

@@ -47,8 +47,9 @@ export class OwnedTransactions {
   /** Other code may take the transaction over: `if (needsApproval) { pending.set(id, tx); return; }` */
   noteEffect({ isOnSuccessPath, sessions, facts }: State): void {
     const test = facts.at(-1);
-    if (test && isOnSuccessPath && sessions.some(({ phase }) => phase === 'open'))
+    if (test && isOnSuccessPath && sessions.some(({ phase }) => phase === 'open')) {
       this.#testsBeforeEffect.push(test);
+    }
   }
 
   noteUnknownCall(callee: Value, { state, receiver, code }: Invocation): void {

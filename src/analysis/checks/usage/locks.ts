@@ -95,6 +95,9 @@ const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
 const isFlagOrPromise = (value: Value): boolean =>
   value.kind === 'promise' || (value.kind === 'constant' && value.value === true);
 
+const isCollectionTest = (test: Value): boolean =>
+  hasFlag(test, Flag.Shared | Flag.Local) && !hasFlag(test, Flag.Counter);
+
 /** Matches library names such as `pg:Pool().query().rows.length`, `….rowCount` and `….prepare().get()`. */
 const QUERY_RESULT = /\(\)\..*\(\)\.(?:(?:rows\.)?length|rowCount)$|\.prepare\(\)\.get\(\)$/;
 
@@ -198,8 +201,10 @@ class Locks {
         hasFlag(value, Flag.Counter) &&
         mayBeTested(at, this.interpreter.project.moduleOf(at.file)?.functions ?? []);
       const isDeferred = state.get(value)?.kind === 'deferred';
-      // A skipped helper may take a lock with `running.add(name)`.
-      const setsFlag = isDeferred || isFlagOrPromise(value) || (!target && this.#helpers.isRunning);
+      // A skipped helper may take a lock with `if (running.has(name)) throw …; running.add(name);`.
+      const addsKey =
+        !target && this.#helpers.isRunning && state.facts.some(({ term }) => isCollectionTest(term));
+      const setsFlag = isDeferred || isFlagOrPromise(value) || addsKey;
       if (isTestedCounter || (isDeferred && !this.#isSetUpPromise(value))) this.#noteLock(state, site);
       else if (setsFlag && this.#flags.isRead(target?.name)) this.#noteFlag(state, site);
       // `published++` and `lastCommit = Date.now()` release nothing.

@@ -83,9 +83,11 @@ export class SimultaneousHandlers {
     if (!first || !models.entryKindOf(name, site.at.file)) return;
     const queue = models.jobQueueOf(name, state.get(first)?.fields);
     // Two schedules may never meet. A loop may start one worker for each name.
-    if (models.isScheduler(name)) this.#start(call, 'scheduler', false);
-    else if (queue && runsBesideOthers(this.interpreter, queue, call))
+    if (models.isScheduler(name)) {
+      this.#start(call, 'scheduler', false);
+    } else if (queue && runsBesideOthers(this.interpreter, queue, call)) {
       this.#start(call, site.child(first, site.at), false);
+    }
   }
 
   /** Records that the running handler uses a producer, and says with which kind of handler it shares that. */

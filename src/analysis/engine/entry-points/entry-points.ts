@@ -251,8 +251,9 @@ export class EntryPoints {
 
     const activations = this.#activations.get(fn) ?? [];
     if (activations.length >= MAX_ACTIVATIONS) {
-      if (hasOtherCode(this.interpreter, entry, activations))
+      if (hasOtherCode(this.interpreter, entry, activations)) {
         this.interpreter.coverage.dropped.add(entry.at ?? fn.at);
+      }
       return;
     }
     this.#activations.set(fn, [...activations, entry]);

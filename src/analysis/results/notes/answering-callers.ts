@@ -21,8 +21,9 @@ export function withoutRefusalsAnsweredByCallers(run: Run, linted: ExaminedFile)
     kind === 'abort-after-commit' && detail === 'doubt' && !run.repeated.has(entrySiteOf(call));
   const { file, root } = linted;
   // A published package has callers that cannot be seen.
-  if (!run.reports.some(isLeftToCallers) || root === undefined || isInPublishedPackage(file, root))
+  if (!run.reports.some(isLeftToCallers) || root === undefined || isInPublishedPackage(file, root)) {
     return run;
+  }
   const { footprints, isComplete } = nearestImportersOf(linted, new Map());
   if (!isComplete) return run;
 

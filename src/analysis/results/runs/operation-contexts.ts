@@ -45,8 +45,9 @@ export function recordContexts(
       // Whether a flag or a wait is a lock depends on the code after the begin.
       const locks = locksOf(interpreter);
       for (const [site, context] of contexts) {
-        if (locks.flagLockOf(site) ?? locks.releasedLockOf(entrySiteOf(site)))
+        if (locks.flagLockOf(site) ?? locks.releasedLockOf(entrySiteOf(site))) {
           contexts.set(site, { ...context, mayBeSerialised: true });
+        }
       }
     },
   };

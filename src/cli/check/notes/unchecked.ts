@@ -75,8 +75,9 @@ export class UncheckedNotes {
     if (crossFile && isKafkaProject && !isComponent(name)) this.#importers.push(place);
     this.#places.set(file, place);
     if (analysis) this.#decorators.push(...decoratorNotes(place, linted.sourceCode, analysis));
-    for (const { at, limit } of analysis?.omissions ?? [])
+    for (const { at, limit } of analysis?.omissions ?? []) {
       this.#omissions.push({ at, cause: OMISSIONS[limit] });
+    }
 
     const parsed =
       linted ?? (mayHaveUntracedBegin(text, isKafkaProject) ? parseSourceFile(source) : undefined);

@@ -39,7 +39,7 @@ const CONTEXTS: Readonly<Record<string, (code: string) => string>> = {
   '': (code) => `${CONNECTED}\nexport async function run(record, records, deadLetter) { ${begun(code)} }`,
   'as a module': (code) => `${KAFKA}\n${code}`,
   'in a route': (code) => `${CONNECTED}\napp.post('/', async ({ body: record }) => { ${code} });`,
-  'in a route, with `recommended`': (code) =>
+  'in a route, with that rule off': (code) =>
     `${CONNECTED}\napp.post('/', async ({ body: record }, res) => { ${code} });`,
   'in eachMessage': (code) => `${CONNECTED}
 await consumer.run({ async eachMessage({ message }) { const nextOffsets = ${NEXT_OFFSETS}; ${begun(code)} } });`,
@@ -75,6 +75,14 @@ async function transact(message) {
 ${code}`,
 };
 
+const WITHOUT_REUSE = {
+  ...plugin.configs.recommended,
+  rules: {
+    ...plugin.configs.recommended.rules,
+    'kafka-transactions/no-defunct-producer-reuse': 'off' as const,
+  },
+};
+
 const HEADER = /^\/\*\nRules?: (.+)\n[^]*?\nReported,? ?(.*):\n([^]+?)\nAccepted:\n([^]+?)\n \*\//;
 
 // The other files of these folders only answer questions for the checks.
@@ -93,7 +101,7 @@ it.each(checks)('$name shows what its rule reports and accepts', ({ text }) => {
         'app.js': CONTEXTS[context]?.(example) ?? '',
         ...(context === 'with the runner' && { 'runner.ts': runnerSource('kafkajs') }),
       },
-      context.includes('recommended') ? plugin.configs.recommended : undefined,
+      context.endsWith('off') ? WITHOUT_REUSE : undefined,
     ).lint('app.js');
     expect(found.join()).not.toContain('Parsing error');
     return rules.filter((rule) => found.includes(rule));

@@ -91,7 +91,7 @@ it("does not show that kafkajs's producer works after a failed send", () => {
 
   // After a failed commit, kafkajs refuses every abort, so the process exits.
   expect(reports).toMatchObject([
-    { rule: 'no-defunct-producer-reuse', message: expect.stringContaining('from `send()`') },
+    { rule: 'no-defunct-producer-reuse', message: expect.stringContaining('from `send()`') as string },
   ]);
 });
 
@@ -117,7 +117,7 @@ it("names an unknown error after a successful abort with the Java client's API",
     });`;
 
   expect(lint(code, 'worker.js')).toMatchObject([
-    { message: expect.stringContaining('left unusable by an unknown error from `send()`') },
+    { message: expect.stringContaining('left unusable by an unknown error from `send()`') as string },
   ]);
 });
 

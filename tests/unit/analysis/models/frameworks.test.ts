@@ -139,7 +139,7 @@ describe('what precedes a route', () => {
         'a handler that reads its body',
         (wait) => inService(`new Hono().put('/a', async (c) => { await write(await ${wait}); });`),
         'c.req.formData()',
-        'c.env.turn()',
+        'c.env.acquire()',
       ),
       twins(
         'a handler that waits for the end of its stream',

@@ -88,7 +88,9 @@ export class RefusedAborts implements Observer {
     );
   }
 
-  /** Whether the program acts on the refusal as a result: `if (!aborted.ok) throw new Exit(aborted.error)`. */
+  /**
+   * Whether the program acts on the refusal as a result: `if (!aborted.ok) throw new Exit(aborted.error)`.
+   */
   #isActedOn({ abortError, exit }: Refusal): boolean {
     if (exit?.kind !== 'throw' || !has(abortError, Status.Returned)) return false;
     return (errorsIn(this.interpreter, exit.state, [exit.value], 'all') & abortError.bit) !== 0;

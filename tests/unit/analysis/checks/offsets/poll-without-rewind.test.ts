@@ -115,12 +115,16 @@ describe('a call on the consumer after a fatal error', () => {
   const after = (calls: string): string[] =>
     rulesIn(loop({ fatal: `await writer.close(); ${calls} continue;` }));
 
-  it.each([SEEK, 'reader.assignment();', 'await reader.commitSync();', 'await seekBack(reader);'])(
+  it.each([SEEK, 'await reader.commitSync();', 'await seekBack(reader);'])(
     'does not hide the closed producer: `%s`',
     (calls) => {
       expect(after(calls)).toEqual(['no-defunct-producer-reuse']);
     },
   );
+
+  it('does not hide the skipped records, if it only reads', () => {
+    expect(after('reader.assignment();')).toEqual(['require-rewind-after-abort']);
+  });
 
   it.each(['reader.wakeup();', 'await reader.close();'])('ends the loop at its next poll: `%s`', (calls) => {
     expect(after(calls)).toEqual([]);

@@ -41,13 +41,11 @@ describe('a helper before the transaction', () => {
       "if (process.env.READ_ONLY) throw new Error('locked');",
       refusing('get'),
     ),
-    // knownFalse: only a name tells a loop that waits for a lock from one that drains a queue.
     twins(
       'one that pauses without polling shared state',
       (loop: string) => pausing('prepare', `${loop} await sleep(5); held.add('orders');`),
       'for (let round = 0; round < 30; round++)',
       "while (held.has('orders'))",
-      'correct',
     ),
     [
       'one that drains a queue instead of waiting in it',

@@ -54,6 +54,9 @@ const WITHOUT_LOCK: Record<string, Hooks> = {
   'awaits a library': {
     preHandler: "async (request) => { request.user = await jwtVerify(request.headers.token, 'key'); }",
   },
+  'awaits unknown code that releases nothing': {
+    preHandler: 'async (request) => { await takeTurn(request); }',
+  },
   'calls done': { preHandler: '(request, reply, done) => { if (request.headers.token) done(); }' },
   'has a logging hook after it': { preHandler: REJECTS, onResponse: "async () => console.log('done')" },
 };
@@ -81,7 +84,7 @@ const WITH_LOCK: Record<string, Hooks> = {
       'async (request) => { const last = tail; tail = new Promise((done) => { request.leave = done; }); await last; }',
     afterwards: 'request.leave();',
   },
-  'awaits unknown code': { preHandler: 'async (request) => { await takeTurn(request); }' },
+  "awaits unknown code with a lock's name": { preHandler: 'async (request) => { await takeLock(request); }' },
   'is unknown': { preHandler: 'takeTurn' },
 };
 

@@ -56,8 +56,10 @@ main().catch(console.error);`;
 describe('a dead test beside a working one', () => {
   const publisher = (test: string): string => `${CONFLUENT}
 export async function publish() {
+  const producer = make();
+  await producer.connect();
   try {
-    await (await make().transaction()).commit();
+    await (await producer.transaction()).commit();
   } catch (error) {
     if (${test}) console.warn('replaced');
     throw error;

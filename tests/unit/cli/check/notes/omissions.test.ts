@@ -7,7 +7,7 @@ const numbers = (count: number): number[] => Array.from({ length: count }, (_, i
 
 /** A library whose handler returns a status, and the workers of another package that ignore it. */
 function workspaceWith(importers: number): string {
-  const workers = numbers(importers).map((index) => [
+  const workers = numbers(importers).map((index): [string, string] => [
     `packages/app/worker-${index}.js`,
     `import { Worker } from 'bullmq';
     import { publish } from 'bus';

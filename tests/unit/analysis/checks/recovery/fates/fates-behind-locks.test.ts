@@ -104,6 +104,9 @@ const KNOWN_MISSES = [
   'a chain that keeps its rejection: a listed flag',
 ];
 
+/** The lock's own loop is seen to reuse the producer, which is the more specific report. */
+const REUSE = 'a list of jobs: a commit without the recovery';
+
 describe.each(Object.entries(LOCKS))('behind %s', (lock, [state, locked]) => {
   const program = (body: string): string => `${KAFKAJS} ${state} let producer; let isStale = false;
     async function discard() { const old = producer; producer = undefined; await old?.disconnect().catch(console.warn); }
@@ -116,9 +119,12 @@ describe.each(Object.entries(LOCKS))('behind %s', (lock, [state, locked]) => {
 
   it.each(Object.entries(FORMS))('tells %s from its twin', (form, [incorrect, correct]) => {
     expect(lint(program(correct), 'program.ts')).toEqual([]);
-    expect(mainRulesIn(program(incorrect))).toEqual(
-      KNOWN_MISSES.includes(`${lock}: ${form}`) ? [] : [SWALLOWED],
-    );
+    const name = `${lock}: ${form}`;
+    if (name === REUSE) {
+      expect(lint(program(incorrect), 'program.ts')).toMatchObject([{ rule: 'no-defunct-producer-reuse' }]);
+    } else {
+      expect(mainRulesIn(program(incorrect))).toEqual(KNOWN_MISSES.includes(name) ? [] : [SWALLOWED]);
+    }
   });
 });
 
