@@ -38,8 +38,8 @@ describe('a caller is reported if it', () => {
     [
       'only logs the rejection in a consumer',
       consuming(`await ${RUN_WITH_OFFSETS}.catch((error) => console.error(error));`),
-      'skipped',
-      'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rewind the consumer to its committed offsets, or call `process.exit(1)`.',
+      'skippedAfterClose',
+      'This handler gives up the producer and goes on to the next record, so the next commit skips the failed input. Whatever the `outcome`, rewind the consumer to its committed offsets, or call `process.exit(1)`.',
     ],
     [
       'does not await the run',

@@ -9,9 +9,9 @@ export const soleErrorOfAnyKind = ({ errors }: State): ErrorRecord | undefined =
   errors.length === 1 ? errors[0] : undefined;
 
 /** Whether an abort's error is caught before it leaves the handler, as in `await tx.abort().catch(log)`. */
-export const isGuarded = ({ origins }: ErrorRecord): boolean =>
+export const isGuarded = ({ origins, recipient }: ErrorRecord): boolean =>
   origins.every(({ site, handler, raisedIn }) => {
-    if (!handler) return false;
+    if (!handler || !recipient) return false; // a `finally` is a handler, but no recipient
     // An abort outside of a handler, as in a `finally`, must be guarded in its own function.
     return raisedIn
       ? isWithin(handler, raisedIn)

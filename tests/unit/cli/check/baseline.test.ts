@@ -93,7 +93,7 @@ describe(FILE, () => {
   );
 });
 
-describe('a mistake that the presets report under different rules', () => {
+describe('a mistake that is recorded with one preset', () => {
   const [STRICT, RECOMMENDED] = [
     ['--preset', 'strict'],
     ['--preset', 'recommended'],
@@ -118,13 +118,13 @@ export async function publish(messages) {
     const folder = project({ 'a.js': REPLAY });
     await checked(folder, ...STRICT, '--suppress-all');
 
-    expect(read(folder, FILE)).not.toContain('no-futile-retry');
+    expect(read(folder, FILE)).toContain('no-replay-after-commit');
     expect(await checked(folder, ...RECOMMENDED)).toMatchObject({ code: 0 });
     writeFileSync(
       path.join(folder, 'a.js'),
       REPLAY + REPLAY.slice(REPLAY.indexOf('export')).replace('publish', 'again'),
     );
-    expect(placesIn(await checked(folder, ...RECOMMENDED)).join()).toContain('no-futile-retry');
+    expect(placesIn(await checked(folder, ...RECOMMENDED)).join()).toContain('no-replay-after-commit');
   });
 
   it('is not pruned by `strict` if `recommended` has recorded it', async () => {
@@ -132,7 +132,7 @@ export async function publish(messages) {
     await checked(folder, ...RECOMMENDED, '--suppress-all');
     await checked(folder, ...STRICT, '--prune-suppressions');
 
-    expect(read(folder, FILE)).toContain('no-futile-retry');
+    expect(read(folder, FILE)).toContain('no-replay-after-commit');
     expect(await checked(folder, ...RECOMMENDED)).toMatchObject({ code: 0 });
   });
 });

@@ -32,9 +32,9 @@ describe('the advice on recreating a producer', () => {
       For a publisher that queues its calls and replaces its producer, run:
         kafka-transactions recipe publisher --client kafkajs --js
         kafka-transactions recipe publisher --client kafkajs
-      To read about a rule: kafka-transactions rule require-application-recoverable-path
+      To read about a rule: kafka-transactions rule no-abort-after-commit
 
-      6 errors.
+      3 errors.
       Checked 3 transactions in 3 of 3 source files, with kafkajs. Preset: strict.
       "
     `);

@@ -37,7 +37,7 @@ describe('the trace of a report', () => {
   2 │ export const end = (tx) => tx.commit();
     │                            ----------- 1. `);
     expect(out).toMatch(
-      /┌ a\.js:7:11\n[^]* 9 │ {3}await tx\.abort.*\n {4}│ {9}\^{10} \d\. .+\n {2}help: Abort /,
+      /┌ a\.js:7:11\n[^]* 9 │ {3}await tx\.abort.*\n {4}│ {9}\^{10} \d\. .+\n {2}help: Recover /,
     );
   });
 

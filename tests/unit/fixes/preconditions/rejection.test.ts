@@ -118,8 +118,8 @@ describe('a swallowed send is rethrown', () => {
     await tx.commit();
   }`;
 
-  it('by a suggestion in a consumer callback', () => {
-    expect(offerIn(consumed(exported))).toBe('suggestion');
+  it('not at all in a consumer callback that would keep its producer after the abort', () => {
+    expect(offerIn(consumed(exported))).toBe('nothing');
   });
 
   it('by a suggestion in an exported function', () => {
