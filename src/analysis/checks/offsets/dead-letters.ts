@@ -1,7 +1,7 @@
 /*
  * Records the handlers that send a record of their own, presumably a dead letter, or that give the failed
- * record to unknown code. That excuses a missing rewind, unless the handler sends it in the failed
- * transaction and then aborts that.
+ * record to unknown code without an abort. That excuses a missing rewind, unless the handler sends it in the
+ * failed transaction and then aborts that.
  */
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { reachable } from '../../domain/reachability.js';
@@ -29,6 +29,8 @@ export class DeadLetters {
    * kept here because the send removes an error of the application's own from the state.
    */
   readonly #inFailedTransaction = new Map<Site | undefined, ErrorOrigin>();
+  /** For each failed call, the unknown call that gets its record. */
+  readonly #stores = new Map<Site, Site>();
   #discarded: AbortedOrigin | undefined;
 
   noteCall({ method, producer, invocation: { state, site } }: ClientCall): void {
@@ -55,8 +57,8 @@ export class DeadLetters {
     if (state.errors.length === 0 || !code?.isAwaited) return;
     const given = [...reachable(interpreter.values, state, args, 'data')];
     if (!given.some((value) => isDeliveredData(interpreter, value))) return;
-    for (const { handler } of state.errors.flatMap(({ origins }) => origins)) {
-      if (handler && isWithin(site, handler)) this.#sends.set(handler, site);
+    for (const origin of state.errors.flatMap(({ abort, origins }) => (abort ? [] : origins))) {
+      if (origin.handler && isWithin(site, origin.handler)) this.#stores.set(origin.site, site);
     }
   }
 
@@ -82,7 +84,7 @@ export class DeadLetters {
     return this.#inFailedTransaction.get(begin)?.handler === handler;
   }
 
-  silenceReasonOf({ handler }: ErrorOrigin): SilenceReason | undefined {
-    return silenceReasonAt(this.#sends.get(handler), 'dead-letter');
+  silenceReasonOf({ handler, site }: ErrorOrigin): SilenceReason | undefined {
+    return silenceReasonAt(this.#sends.get(handler) ?? this.#stores.get(site), 'dead-letter');
   }
 }

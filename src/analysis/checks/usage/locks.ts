@@ -255,6 +255,7 @@ class Locks {
 
   noteBegin(state: State, begin: Site): void {
     this.#flags.noteStart(state, begin);
+    this.#waits.noteBegin(state);
     if (!this.#flagLocks.has(begin)) this.#flagLocks.set(begin, this.#flags.locksBefore(begin));
   }
 

@@ -7,8 +7,8 @@
  *   if (!(await jobs.claim(name))) return; …; await jobs.complete(name);
  *
  * `await db.insert(row); …; await db.update(row);` releases nothing, because the second call has an argument.
- * That is allowed only after a claim: a write or an attempt whose result is tested.
- * It makes no difference whether the object comes from a library, another module or an injection.
+ * That is allowed only after a timer's claim: a write or an attempt whose result decides whether the tick
+ * runs. It makes no difference whether the object comes from a library, another module or an injection.
  */
 import { addTo } from '../../../support/multimap.js';
 import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
@@ -22,6 +22,8 @@ import {
   untyped,
   type Value,
 } from '../../domain/values.js';
+import type { State } from '../../domain/state.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import type { Interpreter, Invocation } from '../../engine/interpreter.js';
 import { isCallResult } from '../../engine/promises.js';
 import {
@@ -68,6 +70,8 @@ export class ReleasedWaits {
   /** For each wait, the calls that may release it. */
   readonly #releases = new Map<Site, Set<Site>>();
   readonly #claims = new Set<Site>();
+  /** For each test, its results on the paths to a begin. Undefined stands for a path without that test. */
+  readonly #results = new Map<Site, Set<boolean | undefined>>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
@@ -84,12 +88,25 @@ export class ReleasedWaits {
 
   /** Records a test before a transaction. A call whose result it reads may have tried to take a lock. */
   noteTest(test: Value, site: Site): void {
+    // A request tests the write of its own row, which keeps no other request out.
+    if (behaviourOf(this.interpreter.entry).overlap !== 'ticks') return;
     const parts = partsOf(test).map((part) => this.interpreter.awaited.get(part) ?? part);
     const result = parts.find(isCallResult);
     if (!result) return;
     this.noteWait(result, site);
+    this.#results.set(site, this.#results.get(site) ?? new Set());
     const name = methodNameOf(calleeOf(result));
     if (looksLikeAttempt(name) || looksLikeWriting(name) || hasWritingSql(result)) this.#claims.add(site);
+  }
+
+  noteBegin({ facts }: State): void {
+    for (const [test, results] of this.#results) results.add(facts.find(({ site }) => site === test)?.holds);
+  }
+
+  /** Whether a transaction begins whatever a test gives, as after `if (count > 0) log(count);`. */
+  #decidesNothing(test: Site): boolean {
+    const results = this.#results.get(test);
+    return results !== undefined && (results.size > 1 || results.has(undefined));
   }
 
   noteCall(callee: Value, call: Invocation): void {
@@ -116,7 +133,8 @@ export class ReleasedWaits {
   lockOf(entry: Site, call: Site | undefined): Site | undefined {
     const isRelease = (site: Site): boolean => entrySiteOf(site) === entry && (!call || isWithin(site, call));
     return [...this.#releases].find(
-      ([wait, sites]) => entrySiteOf(wait) === entry && [...sites].some(isRelease),
+      ([wait, sites]) =>
+        entrySiteOf(wait) === entry && !this.#decidesNothing(wait) && [...sites].some(isRelease),
     )?.[0];
   }
 }

@@ -10,12 +10,12 @@
  */
 import { appendTo } from '../../../support/multimap.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { newMark, type Fact, type State } from '../../domain/state.js';
+import { newMark, type Fact } from '../../domain/state.js';
 import { stops } from '../../domain/stopping-methods.js';
 import { libraryNameOf, union, type Value } from '../../domain/values.js';
 import { runsBesideOthers } from '../../engine/entry-points/concurrency.js';
 import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import type { ClientCall } from '../../kafka/events.js';
+import type { ClientCall, Creation } from '../../kafka/events.js';
 
 /** The path has started a handler, and has stopped nothing since. */
 const RUNNING = newMark();
@@ -45,8 +45,8 @@ export class SimultaneousHandlers {
   readonly #ofProducer = new Map<Value, readonly Start[]>();
   /** For each producer, the first decorated method that has used it, such as one with `@Process('a')`. */
   readonly #decorated = new Map<Value, Value>();
-  /** The producers that are created after a handler has started. A loop may make one for each handler. */
-  readonly #createdLater = new Set<Value>();
+  /** The producers that a loop creates again after it has started a handler. Each handler has its own. */
+  readonly #ofOneHandler = new Set<Value>();
 
   constructor(private readonly interpreter: Interpreter) {}
 
@@ -60,8 +60,8 @@ export class SimultaneousHandlers {
     }
   }
 
-  noteCreation(state: State, producer: Value): void {
-    if (state.marks & RUNNING) this.#createdLater.add(producer);
+  noteCreation({ state, created, previous }: Creation): void {
+    if (previous && state.marks & RUNNING) this.#ofOneHandler.add(created);
   }
 
   /** Records a call such as `consumer.run({ eachMessage })`. */
@@ -93,7 +93,7 @@ export class SimultaneousHandlers {
   /** Records that the running handler uses a producer, and says with which kind of handler it shares that. */
   noteUse(producer: Value): 'consumers' | 'jobs' | undefined {
     const { entry } = this.interpreter;
-    if (!entry || this.#createdLater.has(producer)) return undefined;
+    if (!entry || this.#ofOneHandler.has(producer)) return undefined;
     if (entry.isDecoratedWorker) {
       const first = this.#decorated.get(producer) ?? entry.callee;
       this.#decorated.set(producer, first);

@@ -66,9 +66,16 @@ export function isDelivered({ entry }: Interpreter, value: Value): boolean {
   return isHandlerArgumentField(entry, value, 'message');
 }
 
-/** Whether a value is a delivered record, or its `value`. */
-export const isDeliveredData = (interpreter: Interpreter, value: Value): boolean =>
-  isDelivered(interpreter, objectWithField(value, 'value') ?? value);
+/**
+ * Whether a value has the data of a delivered record: `JSON.stringify(message)`, but not `message.offset`.
+ */
+export function isDeliveredData(interpreter: Interpreter, value: Value): boolean {
+  if (isDelivered(interpreter, objectWithField(value, 'value') ?? value)) return true;
+  if (value.kind !== 'term') return false;
+  const isOtherField =
+    fieldNameOf(value) !== undefined && value.args.some((arg) => isDelivered(interpreter, arg));
+  return !isOtherField && value.args.some((arg) => isDeliveredData(interpreter, arg));
+}
 
 /** Whether a value is the field of that name of what `eachMessage` receives. */
 export const isHandlerArgumentField = (entry: Entry | undefined, value: Value, name: string): boolean =>

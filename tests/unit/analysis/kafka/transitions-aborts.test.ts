@@ -74,6 +74,19 @@ describe("a successful abort with Confluent's client", () => {
     expect(rulesIn(code).includes('no-defunct-producer-reuse')).toBe(isReported);
   });
 
+  it('does not excuse a script that only aborts and logs, although a refusal would end it', () => {
+    const code = `${CREATIONS.confluent}
+      const producer = make();
+      await producer.connect();
+      for (const record of await load()) {
+        const tx = await producer.transaction();
+        try { await tx.send(record); await tx.commit(); }
+        catch (error) { await tx.abort(); console.error(error); }
+      }`;
+
+    expect(rulesIn(code)).toContain('require-application-recoverable-path');
+  });
+
   it.each([
     [EXITING, false],
     [`${LOGGING} await renew();`, true],
@@ -131,5 +144,6 @@ it('knows that no transaction is active after a failed begin', () => {
       await producer.commit();
     }`;
 
-  expect(rulesIn(code)).toEqual([]);
+  // The loop skips the failed record, but calls nothing out of order.
+  expect(rulesIn(code)).toEqual(['require-application-recoverable-path']);
 });

@@ -115,7 +115,10 @@ it.each([
   ['await saveForRetry(message);', 0],
   ['await db.insert({ topic, value: message.value });', 0],
   ['await db.insert({ topic, offset: message.offset });', 1],
+  ['await db.push(JSON.stringify(message));', 0],
+  ['await db.push(message.value.toString());', 0],
   ['audit.note(message);', 1],
+  ['await tx?.abort().catch(console.error); await audit.notify({ message });', 1],
 ])('takes unknown code that is awaited and gets the record for a dead letter: `%s`', (call, count) => {
   const program = CONSUMERS['a handler'].program(
     LAZY.open,

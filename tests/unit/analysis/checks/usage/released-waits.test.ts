@@ -40,8 +40,8 @@ describe.each(Object.entries(LAYOUTS))('an object from %s', (_, layout) => {
   it.each([
     ['await it.order.create(input);', ''],
     ['await it.save(input);', 'await it.update(input);'],
-    ['if (!(await it.update(input))) return;', ''],
-    ['if (!(await it.save(input))) return;', 'await it.update(input);'],
+    ['if (!(await it.update(input))) return;', 'await it.audit(input);'],
+    ['if (!it.allowRequest()) return;', 'it.recordSuccess();'],
     ['const work = await it.begin();', 'await work.commit();'],
     ['const user = await it.findById(input.id);', 'await user.save();'],
     ["if (!it.isReady) throw new Error('not ready');", 'it.last = input.id;'],
@@ -55,13 +55,6 @@ describe.each(Object.entries(LAYOUTS))('an object from %s', (_, layout) => {
     ['using ticket = await it.enter();', ''],
     ['await it.enter();', 'it.leave();'],
     ['const turn = await it.enter(input.id);', 'it.release(turn);'],
-    ['if (!it.enter()) return;', 'it.leave();'],
-    ["if (!it.tryStart('orders')) return;", "it.finish('orders');"],
-    ["if (!(await it.claim('orders'))) return;", "await it.complete('orders');"],
-    [
-      "const { rowCount } = await it.query('UPDATE jobs SET running = true WHERE NOT running'); if (!rowCount) return;",
-      "await it.query('UPDATE jobs SET running = false');",
-    ],
     ["await it.table('producers').forUpdate().first();", ''],
     [
       "await it.collection('locks').insertOne({ _id: 1 });",
@@ -84,6 +77,29 @@ it.each([
       import { Status } from './status';
       let status = Status.Idle;
       ${route(`if (status === Status.Busy) return; ${write} await publish(input); ${write.replace('Busy', 'Idle')}`)}`,
+  });
+
+  expect(project.lint('main.ts').includes('no-concurrent-transactions')).toBe(isReported);
+});
+
+it.each([
+  ['if (!it.enter()) return;', 'it.leave();', false],
+  ["if (!it.tryStart('orders')) return;", "it.finish('orders');", false],
+  ["if (!(await it.claim('orders'))) return;", "await it.complete('orders');", false],
+  [
+    "const { rowCount } = await it.query('UPDATE jobs SET running = true WHERE NOT running'); if (!rowCount) return;",
+    "await it.query('UPDATE jobs SET running = false');",
+    false,
+  ],
+  ["if (!(await it.claim('orders'))) return;", '', true],
+  ["if (!(await it.save('orders'))) return;", "await it.update('orders');", true],
+  ["if (await it.update('orders')) console.log('updated');", "await it.update('orders');", true],
+])("judges a timer's claim in `%s … %s`", (before, after, isReported) => {
+  const project = new TestProject({
+    'store.ts': `${MADE} export { it };`,
+    'main.ts': `${PUBLISHER}
+      import { it } from './store';
+      setInterval(async () => { ${before} try { await publish('tick'); } finally { ${after} } }, 1000);`,
   });
 
   expect(project.lint('main.ts').includes('no-concurrent-transactions')).toBe(isReported);

@@ -75,6 +75,14 @@ it.each([
   expect(rulesWith(code)).toEqual([]);
 });
 
+it('reports two workers whose producer is created after another worker has started', () => {
+  const code = `import { Worker } from 'bullmq';
+    new Worker('mail', (job) => mail(job));
+    ${PUBLISHER} ${worker('a')} ${worker('b')}`;
+
+  expect(rulesIn(code, 'main.ts')).toEqual(['no-concurrent-transactions']);
+});
+
 it.each([
   ['producer', ['no-concurrent-transactions']],
   ['kafka.producer({ transactionalId: name, idempotent: true, maxInFlightRequests: 1 })', []],
