@@ -31,6 +31,7 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/no-defunct-producer-reuse/lottery-pool.ts': '-defunct-reuse',
       'incorrect/no-defunct-producer-reuse/outbox-relay.mjs': '-defunct-reuse',
       'incorrect/no-defunct-producer-reuse/producer-per-partition-map.ts': '-defunct-reuse -missing-offsets',
+      'incorrect/no-floating-transaction-call/batcher.ts': '-abort-after-commit',
       'incorrect/no-futile-retry/emission-permits.ts': '-futile-retry',
       'incorrect/no-operation-outside-transaction/fraud-flags.mjs': '-outside',
       'incorrect/no-replay-after-commit/grid-settlement.mjs': '-replay',
