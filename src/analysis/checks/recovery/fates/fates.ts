@@ -21,7 +21,6 @@ import type { IrFunction } from '../../../ir/instructions.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { isOnProducer } from '../../../kafka/errors/error-relations.js';
 import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
-import { isGuarded } from '../../queries/sole-error.js';
 import { callerInBaseClass } from './base-class-callers.js';
 import { CloseWatchers } from './close-watchers.js';
 import { Endings, fateAtExit } from './endings.js';
@@ -219,10 +218,7 @@ export class Fates {
     const explained = this.#fateWith(eventsAfter(this.interpreter, origin), error, origin);
     if (!has(error, Status.Usable) || !isKeptInCall(explained.fate)) return explained;
 
-    // A handler that leaves the refusal to its callers has not decided what becomes of the other errors.
-    const isAnswered = this.refusals
-      .after(origin)
-      .every((refusal) => isGuarded(refusal.abortError) && this.refusals.isAnswered(refusal));
+    const isAnswered = this.refusals.after(origin).every((refusal) => this.refusals.isAnswered(refusal));
     const silenceReason = silenceReasonAt(error.abort ?? origin.site, 'successful-abort');
     return { fate: isAnswered ? 'checked' : 'usable', silenceReason };
   }
