@@ -11,7 +11,7 @@ import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
 import { orphansComment } from '../preconditions/comments.js';
 import { awaitsUnknownCode } from '../preconditions/failures.js';
 import { announcesRetry, isProse } from '../preconditions/prose.js';
-import { fatesIn } from '../verification/recovery.js';
+import { outcomesIn } from '../verification/recovery.js';
 import { safetyOfEntering } from './attempt-count.js';
 
 /** Judges removing a loop but keeping its body, which then runs even where the loop ran zero times. */
@@ -54,7 +54,8 @@ export const outdatesProse = (context: FixContext, change: Change, removesRetry:
 /** The attempt may also await other work, such as a database call, which would lose its retry too. */
 export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Node): Applicability {
   if (!awaitsUnknownCode(context, attempt)) return SAFE;
-  return fatesIn(context.analysis, context.finding.call).includes('exits') ? STOPS : NEEDS_REVIEW;
+  const outcomes = outcomesIn(context.analysis, context.finding.call);
+  return outcomes.some(({ fate }) => fate === 'exits') ? STOPS : NEEDS_REVIEW;
 }
 
 /** Whether a handler has a `throw`. If not, a repair that adds one lets errors escape for the first time. */

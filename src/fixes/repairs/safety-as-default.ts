@@ -19,12 +19,14 @@ import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
 import { attemptOf, passesWorkOn } from '../preconditions/handlers.js';
 import { mayBeRefusedAsBusy } from '../preconditions/producers.js';
-import { fatesIn, errorOutcomesOf } from '../verification/recovery.js';
+import { errorOutcomesOf, outcomesIn } from '../verification/recovery.js';
 import { findingsOfHandler } from './guarded-recoveries.js';
 
 /** Whether the producer is replaced after some error of the calls that reach the handler. */
 const isEverReplaced = (context: FixContext): boolean =>
-  findingsOfHandler(context).some(({ call }) => fatesIn(context.analysis, call).includes('replaced'));
+  findingsOfHandler(context).some(({ call }) =>
+    outcomesIn(context.analysis, call).some(({ fate }) => fate === 'replaced'),
+  );
 
 /** Whether a path of the finding ends with an abort, or the handler aborts before the recovery's `code`. */
 function abortsTransaction(context: FixContext, handler: Handler, code: StatementList): boolean {
