@@ -34,7 +34,7 @@ import type { DetailOf } from '../finding-kind.js';
 import { ListedFatalErrors } from './listed-fatal-errors.js';
 import { divergence, userSite } from '../queries/report-sites.js';
 import { isGuarded } from '../queries/sole-error.js';
-import { isKeptInCall, isUnrecovered } from './fates/fate.js';
+import { isKeptInCall, isUnrecovered, type Fate } from './fates/fate.js';
 
 /** An error that a path has caught and not passed on. Other paths may still show a recovery. */
 interface CaughtError {
@@ -218,11 +218,10 @@ export const swallowed: Check = (context) => {
   }
 
   /** Withdraws a report: with `true` if there is no mistake, or with a reason if the code may be right. */
-  function silenceReasonOf({
-    origin,
-    error,
-    followsHarmlessErrors,
-  }: Suspect): SilenceReason | true | undefined {
+  function silenceReasonOf(
+    { origin, error, followsHarmlessErrors }: Suspect,
+    endsScript: boolean,
+  ): SilenceReason | true | undefined {
     // `await tx.abort().catch(console.warn); throw error;` may drop the error of its abort. That is wrong
     // only if the first error was harmless, and the program goes on to other records with a broken producer.
     const isFromCleanUp =
@@ -234,9 +233,15 @@ export const swallowed: Check = (context) => {
     const ignoresResult = fatalLists.omits(origin);
     // A producer that still works may be kept after an error that the handler names, but not by default.
     const isDefault = error.table !== undefined && (origin.mask & unknownVariants(error.table)) !== 0n;
+    // An answered abort is a right default. But a handler that goes by a list, or whose script then ends as
+    // if it had succeeded, must answer with an exit.
+    const lacksExit =
+      (ignoresResult || endsScript) && fates.refusals.after(origin).some(({ exit }) => exit?.kind !== 'exit');
+    const isKept = (fate: Fate): boolean =>
+      isDefault ? isUnrecovered(fate) || (fate === 'checked' && lacksExit) : isKeptInCall(fate);
     // Other code may recover, or be told by `isHealthy = false`, or get the error from `onError?.(error)`.
     return (
-      fates.silenceReasonOf(error, origin, isDefault ? isUnrecovered : isKeptInCall) ??
+      fates.silenceReasonOf(error, origin, isKept) ??
       fates.failureSignalOf(origin, error, ignoresResult) ??
       (fates.isHandledOnSomePath(origin) ? silenceReasonAt(origin.handler, 'other-path') : undefined)
     );
@@ -271,12 +276,13 @@ export const swallowed: Check = (context) => {
       for (const suspect of suspects) {
         const { origin } = suspect;
         if (!origin.handler) continue;
+        const endsScript = !continuingHandlers.has(origin.handler.at);
         reportError(context, origin, {
           kind: 'swallowed',
           detail: detailOf(context, suspect),
           site: origin.handler,
-          endsScript: !continuingHandlers.has(origin.handler.at),
-          unless: () => silenceReasonOf(suspect),
+          endsScript,
+          unless: () => silenceReasonOf(suspect, endsScript),
         });
       }
     },

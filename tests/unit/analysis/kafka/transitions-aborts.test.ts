@@ -91,6 +91,24 @@ describe("a successful abort with Confluent's client", () => {
     expect(rulesIn(code)).toEqual([]);
   });
 
+  it.each([
+    ['await tx.abort();', true],
+    [EXITING, false],
+  ])(
+    'excuses a list of fatal errors, or the end of a script, only with an exit: `%s`',
+    (abort, isReported) => {
+      const transaction = (handler: string) => `const tx = await producer.transaction();
+      try { await tx.send(record); await tx.commit(); } catch (error) { ${handler} }`;
+      const listing = transaction(`if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) throw error; ${abort}`);
+
+      for (const body of [transaction(abort), `for (;;) { const record = await next(); ${listing} }`]) {
+        const code = `${CREATIONS.confluent} const producer = make(); await producer.connect(); ${body}`;
+
+        expect(rulesIn(code).includes('require-application-recoverable-path')).toBe(isReported);
+      }
+    },
+  );
+
   // knownMiss: the producer works, and a loop that skips a record looks like one that tries it again later.
   it.fails('reports a script that only aborts and logs, although a refusal would end it', () => {
     const code = `${CREATIONS.confluent}
