@@ -3,9 +3,6 @@ import { defineConfig } from 'vitest/config';
 import { messageCoverage } from './tests/harness/message-coverage/reporter.js';
 import { IS_EXHAUSTIVE } from './tests/harness/thoroughness.js';
 
-/** Whether V8 has its quick optimising compiler beside the thorough one. */
-const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
-
 /** The folders of `tests` in each suite. All other folders are in `core`, which `npm test` runs. */
 const SUITES = {
   analysis: ['unit/analysis', 'corpus/integration', 'corpus/compare'],
@@ -44,7 +41,7 @@ export const shared = {
     '--single-threaded-gc',
     // The optimising compiler has no core of its own, and little code is hot for long: with all that it does
     // they take a quarter longer.
-    hasMaglev ? '--no-turbofan' : '--no-turbo-inlining',
+    '--no-turbofan',
   ],
 };
 

@@ -18,8 +18,12 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       # Includes `npm run test:hosts`, and installs the tools that it needs.
       - run: .ci/run
 
@@ -35,7 +39,7 @@ jobs:
           fetch-depth: 2
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run --silent compare -- services repositories --against HEAD~1 | tee -a "$GITHUB_STEP_SUMMARY"
@@ -53,7 +57,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run test:package
@@ -70,8 +74,12 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - run: npm ci
       - run: npm run test:hosts
       - run: npm run test:broker -- fixes correct-programs outbox
@@ -87,13 +95,13 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run check
       - run: npm run test:generated
 
-  # .ci/run tests kafkajs and Platformatic 1 on a broker. These clients need a compiler or a newer Node.js.
+  # .ci/run tests kafkajs and Platformatic 1 on a broker. These clients need a compiler, or have a second major version.
   broker-extra-clients:
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -101,23 +109,23 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - run: npm ci
       - run: npm run test:broker -- --extra-clients
 
   tests:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['20.19', '24']
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run test -- --project analysis --project manual

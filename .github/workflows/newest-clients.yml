@@ -17,8 +17,12 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - run: npm ci
       - run: npm run test:clients:newest
       - run: npm run test:broker -- --newest-clients client-facts confluent-releases offsets

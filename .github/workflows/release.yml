@@ -28,8 +28,12 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           # Its npm can do without a token.
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - run: .ci/run
       - uses: changesets/action@v1
         with:

@@ -13,7 +13,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       # npm 12 needs --allow-git if the plugin is installed from git. With a tarball, remove it.
       - run: npm ci --allow-git=root

@@ -1,7 +1,7 @@
 # .gitlab-ci.yml
 
 kafka-transactions:
-  image: node:22
+  image: node:26
   stage: test
   script:
     # npm 12 needs --allow-git if the plugin is installed from git. With a tarball, remove it.

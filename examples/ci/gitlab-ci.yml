@@ -1,7 +1,7 @@
 # .gitlab-ci.yml
 
 eslint:
-  image: node:22
+  image: node:26
   stage: test
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"

@@ -11,7 +11,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { DIALECTS } from '../../tests/generated/oracle/generated/dialects/index.js';
-import { distinctPrograms, take } from '../../tests/generated/oracle/generated/search.js';
+import { distinctPrograms } from '../../tests/generated/oracle/generated/search.js';
 import { failuresOf, NOTHING, sum, summaryOf } from '../../tests/generated/oracle/generated/tally.js';
 
 const OTHER_CLIENTS_SHARE = 0.075;
@@ -54,8 +54,10 @@ const workers = Array.from(
 for (const dialect of dialects) {
   const { client } = dialect;
   const isFull = client === (values.client ?? 'kafkajs');
-  const lists = take(
-    distinctPrograms(dialect, seed, choices),
+  const lists = await distinctPrograms(
+    dialect,
+    seed,
+    choices,
     isFull ? programs : Math.ceil(programs * OTHER_CLIENTS_SHARE),
   );
   let total = NOTHING;

@@ -15,11 +15,6 @@ const PACKAGES = [
   '@nestjs/microservices',
 ];
 
-if (!('withResolvers' in Promise)) {
-  console.error(`@platformatic/kafka 2 needs Node.js 22 or later; this is ${process.version}.`);
-  process.exit(1);
-}
-
 const folder = path.join(root, '.cache', 'newest-clients');
 
 function run(command: string, args: string[], cwd: string): void {

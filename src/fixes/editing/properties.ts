@@ -11,7 +11,7 @@ export const propertyNamed = (
   name: string,
 ): TSESTree.Property | undefined =>
   object.properties.findLast(
-    (property): property is TSESTree.Property =>
+    (property): property is Exclude<typeof property, TSESTree.SpreadElement> =>
       property.type === T.Property && staticName(property.key, property.computed) === name,
   );
 

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { parse } from '@typescript-eslint/parser';
 import type { TSESTree } from '@typescript-eslint/utils';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rules } from '../../../src/rules/index.js';
 import { labelledPrograms } from '../../harness/labelled-programs.js';
@@ -230,8 +230,8 @@ function mutated(code: string, filename: string, [how, one, other]: Mutation): s
 }
 
 describe('no mutation of a program of the corpus', () => {
-  it('makes a rule throw', () => {
-    fc.assert(
+  it('makes a rule throw', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...corpus),
         fc.array(
@@ -251,7 +251,7 @@ describe('no mutation of a program of the corpus', () => {
           lint(text, file);
         },
       ),
-      { numRuns: IS_EXHAUSTIVE ? 300 : 25, seed: 1_050, includeErrorInReport: true },
+      { numRuns: IS_EXHAUSTIVE ? 300 : 25, seed: 1_050 },
     );
   });
 });

@@ -418,8 +418,8 @@ describe('the manual', () => {
     const row = (what: string): string =>
       new RegExp(`^\\| ${what} +\\| (.*?) +\\|$`, 'm').exec(textOf('docs/integrations.md'))?.[1] ?? '';
 
-    expect(manifest.engines.node).toBe('^20.19.0 || ^22.13.0 || >=24.0.0');
-    expect(row('Node.js')).toBe('20.19 and later 20, 22.13 and later 22, 24 and later');
+    expect(manifest.engines.node).toBe('>=26.0.0');
+    expect(row('Node.js')).toBe('26 and later');
     expect(row('ESLint')).toMatch(/^8\.57, 9 and 10;/);
     expect(testManifest.devDependencies.oxlint).toBe('~1.94.0');
     expect(row('oxlint')).toMatch(/^1\.94 to /);

@@ -1,7 +1,7 @@
 // Generates overlapping calls of a runner, makes them on a virtual clock, and compares their outcomes with
 // what is committed.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, vi } from 'vitest';
 import type { Limits, Runner } from '../../../runners/core.js';
 

@@ -8,7 +8,7 @@
 
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createRunner, type Adapter } from '../../../runners/core.js';
 import type * as Kafkajs from '../../../runners/kafkajs.js';
@@ -43,7 +43,7 @@ async function outcomesOver<T>(
 ): Promise<string[]> {
   const outcomes = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(cases, async (one) => {
+    fc.property(cases, async (one) => {
       for (const outcome of await run(one)) outcomes.add(outcome);
     }),
     { seed: Number(SEED), numRuns: Math.ceil(Number(RUNS) * share) },

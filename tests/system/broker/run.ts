@@ -30,10 +30,6 @@ for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => process.exit(1)
 const args = process.argv.slice(2);
 const root = path.join(import.meta.dirname, '../../..');
 if (args.some((arg) => FLAGS[arg]?.['KAFKA_TEST_CLIENTS'])) {
-  if (!('withResolvers' in Promise)) {
-    console.error(`@platformatic/kafka 2 needs Node.js 22 or later; this is ${process.version}.`);
-    process.exit(1);
-  }
   const install = ['scripts/launch.mjs', 'scripts/testing/install-broker-clients.ts'];
   if (args.includes('--newest-clients')) install.push('--newest');
   const { status } = spawnSync(process.execPath, install, { cwd: root, stdio: 'inherit' });

@@ -25,13 +25,6 @@ const requireExtra = createRequire(
   path.join(import.meta.dirname, '../../../.cache/broker-clients/package.json'),
 );
 
-// All that the producer of Platformatic 2 lacks on Node.js 20.
-(Promise as { withResolvers?: () => object }).withResolvers ??= () => {
-  const resolvers = {};
-  const promise = new Promise((resolve, reject) => Object.assign(resolvers, { resolve, reject }));
-  return { ...resolvers, promise };
-};
-
 const send = (transaction: Kafkajs.Transaction, topic: string, messages: Message[]) =>
   transaction.send({ topic, messages });
 

@@ -36,9 +36,6 @@ const CHECK = commandsUnder('README.md', 'Command line, pre-commit and CI');
 const README = `${commandsUnder('README.md', 'Setup')}\n${CHECK}`;
 const REPORTED = { status: 1, stdout: expect.stringContaining('no-abort-after-commit') as string };
 
-const supportsNpm12 = semver.satisfies(process.version, '^22.22.2 || ^24.15.0 || >=26');
-const canRunNpm12 = supportsNpm12 || (await run('command -v micromamba', root)).status === 0;
-
 let scratch: string;
 let repositoryUrl: string;
 
@@ -48,14 +45,11 @@ beforeAll(async () => {
 });
 afterAll(() => rm(scratch, { recursive: true, force: true }));
 
-/** Installs npm, and Node.js if this one is too old for it. Returns a PATH that starts with them. */
+/** Installs npm, and returns a PATH that starts with it. */
 async function installNpm(major: number): Promise<string> {
-  const [npm, node] = [path.join(scratch, `npm-${major}`), path.join(scratch, `node-for-${major}`)];
+  const npm = path.join(scratch, `npm-${major}`);
   await succeeds(`${INSTALL} --prefix ${npm} npm@${major}`, scratch);
-  if (major === 12 && !supportsNpm12) {
-    await succeeds(`micromamba create -qy -p ${node} -c conda-forge 'nodejs>=24.15,<25'`, scratch);
-  }
-  return [path.join(npm, BIN), path.join(node, 'bin'), process.env['PATH']].join(path.delimiter);
+  return [path.join(npm, BIN), process.env['PATH']].join(path.delimiter);
 }
 
 /** A project with one mistake. Its parent folder is empty, because the manual clones into it. */
@@ -111,7 +105,7 @@ async function repositoryWithPrepareScript(): Promise<{ folder: string; marker: 
 }
 
 for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12]) {
-  describe.runIf(major < 12 || canRunNpm12)(`npm ${major}`, () => {
+  describe(`npm ${major}`, () => {
     let env: Record<string, string>;
 
     beforeAll(async () => {

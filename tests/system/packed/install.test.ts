@@ -12,8 +12,6 @@ const NAME = 'eslint-plugin-kafka-transactions';
 const PNPM = 'npx --yes --prefer-offline pnpm@10';
 const YARN_1 = 'npx --yes --prefer-offline yarn@1';
 const YARN_4 = 'npx --yes --prefer-offline --package @yarnpkg/cli-dist@4 yarn';
-/** Yarn 1 refuses the newest ESLint on Node.js 20, because of the `engines` of its dependencies. */
-const ESLINT = 'eslint@9';
 
 /** Only a producer that calls share is pointed to a recipe. */
 const SHARED_PRODUCER = `import { Kafka } from 'kafkajs';
@@ -128,7 +126,7 @@ describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
   });
 
   it('Yarn 1 installs it', () =>
-    expectWorkingInstall(`${YARN_1} add --dev ${ESLINT} git+file://${repository.folder}`, BIN));
+    expectWorkingInstall(`${YARN_1} add --dev eslint git+file://${repository.folder}`, BIN));
 
   // Yarn 4 takes no `file:` URL for a repository.
   it('Yarn 4 installs it', async () => {
@@ -136,7 +134,7 @@ describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
     const approve = `${YARN_4} config set approvedGitRepositories --json '["${url}"]'`;
 
     await expectWorkingInstall(
-      `${approve} && ${YARN_4} add --dev ${ESLINT} ${NAME}@git+${url}`,
+      `${approve} && ${YARN_4} add --dev eslint ${NAME}@git+${url}`,
       `${YARN_4} `,
       YARN_4_PROJECT,
     );
@@ -160,8 +158,8 @@ describe('the tarball from `npm pack`', () => {
     ...(IS_EXHAUSTIVE
       ? [
           ['npm', `${INSTALL} --save-dev eslint`, BIN, {}] as const,
-          ['Yarn 1', `${YARN_1} add --dev --prefer-offline ${ESLINT}`, BIN, {}] as const,
-          ["Yarn 4 and Plug'n'Play", `${YARN_4} add --dev ${ESLINT}`, `${YARN_4} `, YARN_4_PROJECT] as const,
+          ['Yarn 1', `${YARN_1} add --dev --prefer-offline eslint`, BIN, {}] as const,
+          ["Yarn 4 and Plug'n'Play", `${YARN_4} add --dev eslint`, `${YARN_4} `, YARN_4_PROJECT] as const,
         ]
       : []),
     ['pnpm', `${PNPM_ADD} eslint`, BIN, PNPM_WORKSPACE],

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Choices } from './choices.js';
 import { DIALECTS } from './dialects/index.js';
@@ -16,7 +16,7 @@ async function violationsIn(program: GeneratedProgram, isMemoised: boolean): Pro
 }
 
 it.each(DIALECTS)('skipping known runs of $client loses no violation', async (dialect) => {
-  for (const list of fc.sample(choicesUpTo(20), {
+  for (const list of await fc.sample(choicesUpTo(20), {
     numRuns: dialect.client === 'kafkajs' ? 20 : 3,
     seed: 20_310,
   })) {

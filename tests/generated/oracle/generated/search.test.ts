@@ -4,7 +4,7 @@ import { analysisOfText } from '../analysis-of-text.js';
 import { Choices } from './choices.js';
 import { dialectOf } from './dialects/index.js';
 import { programText, type GeneratedProgram } from './program-text.js';
-import { check, distinctPrograms, search, take } from './search.js';
+import { check, distinctPrograms, search } from './search.js';
 import { failuresOf, summaryOf } from './tally.js';
 
 // `npm run prove` checks more of them.
@@ -15,7 +15,7 @@ it.each([
   ['rdkafka', 25],
 ] as const)('runs of generated %s programs show what is reported', async (client, count) => {
   const dialect = dialectOf(client);
-  const tally = await search(dialect, take(distinctPrograms(dialect, 1_050, 24), count));
+  const tally = await search(dialect, await distinctPrograms(dialect, 1_050, 24, count));
   process.stdout.write(`${client}: ${summaryOf(tally)}\n`);
 
   expect(failuresOf(tally)).toEqual([]);
@@ -94,15 +94,15 @@ exports.run = (order) => work(order).catch((error) => { console.error(error); pr
   });
 });
 
-it('draws no program twice', () => {
+it('draws no program twice', async () => {
   const dialect = dialectOf('kafkajs');
-  const lists = take(distinctPrograms(dialect, 1, 8), 1_500);
+  const lists = await distinctPrograms(dialect, 1, 8, 1_500);
 
   expect(new Set(lists.map((list) => programText(new Choices(list), dialect).text)).size).toBe(1_500);
 });
 
-it('throws when the choices make no further program', () => {
-  expect(() => take(distinctPrograms(dialectOf('kafkajs'), 1, 4), 100_000)).toThrow(
+it('throws when the choices make no further program', async () => {
+  await expect(distinctPrograms(dialectOf('kafkajs'), 1, 4, 100_000)).rejects.toThrow(
     /^4 choices make no more/,
   );
 });

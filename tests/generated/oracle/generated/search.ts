@@ -1,6 +1,6 @@
 /* Generates programs, runs each, and checks its findings against the runs. */
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { analysisOfText } from '../analysis-of-text.js';
 import { describeFinding, isCheckable, recallOf, verdictOn } from '../comparison/compare.js';
 import { Choices } from './choices.js';
@@ -17,33 +17,30 @@ export const choicesUpTo = (most: number): fc.Arbitrary<number[]> =>
 const DRAWN = 1_000;
 
 /**
- * The choices of programs with distinct texts.
+ * The choices of `count` programs with distinct texts.
  *
  * @param choices - The most choices that make up a program, which bounds its size.
  * @throws RangeError when so few choices make no further program.
  */
-export function* distinctPrograms(
+export async function distinctPrograms(
   dialect: Dialect,
   seed: number,
   choices: number,
-): Generator<number[], never> {
-  const seen = new Set<string>();
+  count: number,
+): Promise<number[][]> {
+  const byDigest = new Map<string, number[]>();
   for (let next = seed; ; next++) {
-    const before = seen.size;
-    for (const list of fc.sample(choicesUpTo(choices), { numRuns: DRAWN, seed: next })) {
+    const before = byDigest.size;
+    for (const list of await fc.sample(choicesUpTo(choices), { numRuns: DRAWN, seed: next })) {
+      if (byDigest.size === count) return [...byDigest.values()];
       const { text } = programText(new Choices(list), dialect);
       const digest = createHash('sha1').update(text).digest('base64');
-      if (seen.has(digest)) continue;
-      seen.add(digest);
-      yield list;
+      if (!byDigest.has(digest)) byDigest.set(digest, list);
     }
-    if (seen.size === before) throw new RangeError(`${choices} choices make no more than ${before} programs`);
+    if (byDigest.size === before)
+      throw new RangeError(`${choices} choices make no more than ${before} programs`);
   }
 }
-
-/** The next items of an endless iterator. */
-export const take = <Item>(supply: Iterator<Item, never>, count: number): Item[] =>
-  Array.from({ length: count }, () => supply.next().value);
 
 /** Checks the findings in one program. `analysis` is the program's own, except in tests of the oracle. */
 export async function check(
@@ -72,17 +69,21 @@ export async function check(
 export async function search(dialect: Dialect, lists: readonly (readonly number[])[]): Promise<Tally> {
   const checkList = (list: readonly number[]): Promise<Tally> =>
     check(programText(new Choices(list), dialect));
-  const holds = async (list: readonly number[]): Promise<boolean> =>
-    (await checkList(list)).falseReports.length === 0;
   let total = NOTHING;
   for (const list of lists) {
     let tally = await checkList(list);
     if (tally.falseReports.length > 0) {
-      const { counterexample } = await fc.check(fc.asyncProperty(choicesUpTo(list.length), holds), {
+      // Each list that fails is smaller than the one before, so the last one's reports are kept.
+      const holds = async (smaller: readonly number[]): Promise<boolean> => {
+        const { falseReports } = await checkList(smaller);
+        if (falseReports.length > 0) tally = { ...tally, falseReports };
+        return falseReports.length === 0;
+      };
+      const shrinking = fc.assert(fc.property(choicesUpTo(list.length), holds), {
         examples: [[[...list]]],
         numRuns: 1,
       });
-      tally = { ...tally, falseReports: (await checkList(counterexample?.[0] ?? list)).falseReports };
+      await Promise.allSettled([shrinking]);
     }
     total = sum(total, tally);
   }

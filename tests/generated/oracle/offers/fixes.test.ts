@@ -20,8 +20,8 @@ const LEAST_FIXED = 3;
 it.each(TRIED)('--fix breaks no invariant in generated $client programs', async ({ client, services }) => {
   let fixed = 0;
   for (const program of [
-    ...retryPrograms(client, RETRIES).map(explorable),
-    ...servicePrograms(client, services),
+    ...(await retryPrograms(client, RETRIES)).map(explorable),
+    ...(await servicePrograms(client, services)),
   ]) {
     const text = withExport(fixedText(withoutExport(program.text)), PLAIN);
     if (text === program.text) continue;

@@ -21,7 +21,7 @@ it.each(TRIED)(
   { timeout: 180_000 * SCALE },
   async ({ client, programs, least }) => {
     let offered = 0;
-    for (const program of servicePrograms(client, programs * SCALE)) {
+    for (const program of await servicePrograms(client, programs * SCALE)) {
       for (const { rule, id, line, changed } of offersIn(program.text)) {
         offered++;
         const isAboutRetry = rule === 'no-transactional-send-retry';

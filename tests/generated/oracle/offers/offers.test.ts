@@ -57,7 +57,7 @@ it.each(TRIED)(
   { timeout: 180_000 * SCALE },
   async ({ client, programs, least }) => {
     let offered = 0;
-    for (const program of servicePrograms(client, programs * SCALE)) {
+    for (const program of await servicePrograms(client, programs * SCALE)) {
       let before: Exploration | undefined;
       for (const offer of offersIn(program.text)) {
         offered++;

@@ -8,13 +8,12 @@ const BUILD_CLASS_PATH = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1
 
 /** Says which prerequisite is missing and how to install it; undefined when all are there. */
 export function missingPrerequisite(): string | undefined {
-  const advice = 'Debian and Ubuntu: apt-get install default-jdk-headless maven';
   const javac = spawnSync('javac', ['--version'], { encoding: 'utf8' });
-  if (javac.status !== 0 || Number(/\d+/.exec(javac.stdout)?.[0]) < 17) {
-    return `The broker tests need a JDK, version 17 or later, on the PATH. ${advice}`;
+  if (javac.status !== 0 || Number(/\d+/.exec(javac.stdout)?.[0]) < 25) {
+    return 'The broker tests need a JDK, version 25 or later, on the PATH.';
   }
   if (spawnSync('mvn', ['--version']).status !== 0) {
-    return `The broker tests need Maven on the PATH to download Apache Kafka. ${advice}`;
+    return 'The broker tests need Maven 3.10 on the PATH to download Apache Kafka.';
   }
   return undefined;
 }

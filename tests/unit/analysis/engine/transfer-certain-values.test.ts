@@ -4,7 +4,7 @@
  * unreported if the engine is certain of another value.
  */
 import { runInThisContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { analysisOf } from '../../../../src/analysis/index.js';
 import { sourceOf } from '../../../harness/source-of.js';
@@ -116,8 +116,8 @@ function excluded(body: string, conditions: readonly string[]): string[] {
   return conditions.filter((_, index) => !lines.includes(index));
 }
 
-it('never excludes a value that a program has in Node', { timeout: 180_000 + RUNS * 300 }, () => {
-  fc.assert(
+it('never excludes a value that a program has in Node', { timeout: 180_000 + RUNS * 300 }, async () => {
+  await fc.assert(
     fc.property(program, (body) => {
       expect(excluded(body, factsOf(body))).toEqual([]);
     }),
@@ -125,10 +125,9 @@ it('never excludes a value that a program has in Node', { timeout: 180_000 + RUN
   );
 });
 
-it('is certain of most values in those programs', () => {
-  const sample = fc
-    .sample(program, { seed: SEED, numRuns: 30 })
-    .map((body) => ({ body, facts: factsOf(body) }));
+it('is certain of most values in those programs', async () => {
+  const bodies = await fc.sample(program, { seed: SEED, numRuns: 30 });
+  const sample = bodies.map((body) => ({ body, facts: factsOf(body) }));
   const certain = sample.flatMap(({ body, facts }) =>
     excluded(
       body,

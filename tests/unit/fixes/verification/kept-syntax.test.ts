@@ -1,7 +1,7 @@
 // The code that a fix keeps has the same syntax tree in its new place.
 
 import * as parser from '@typescript-eslint/parser';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   ChangedText,
@@ -56,8 +56,8 @@ const places = fc.constantFrom<(kept: string) => string>(
 const withoutPositions = (node: unknown): string =>
   JSON.stringify(node, (key, value: unknown) => (key === 'range' || key === 'loc' ? undefined : value));
 
-it('keeps the tree of any expression in any place, and still offers a fix', () => {
-  fc.assert(
+it('keeps the tree of any expression in any place, and still offers a fix', async () => {
+  await fc.assert(
     fc.property(expressions, places, (expression, place) => {
       const code = place(expression);
       const [statement] = parser.parse(`(${expression})`).body;

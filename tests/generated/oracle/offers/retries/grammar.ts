@@ -1,5 +1,5 @@
 /* Programs with one of the mistakes that can have an autofix, in the ways in which retries are written. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Choices } from '../../generated/choices.js';
 import type { GeneratedProgram } from '../../generated/program-text.js';
 import { CLIENTS, type Client, type ClientName, type Mistake } from './clients.js';
@@ -215,11 +215,11 @@ export const withExport = (text: string, { isTyped }: Style): string =>
 export const PLAIN: Style = { isTyped: false, hasSemicolons: true };
 
 /** Up to `count` different programs. A client's list is the start of any longer one. */
-export function retryPrograms(client: ClientName, count: number): RetryProgram[] {
-  const lists = fc.sample(fc.array(fc.nat({ max: 839 }), { minLength: 16, maxLength: 16 }), {
+export async function retryPrograms(client: ClientName, count: number): Promise<RetryProgram[]> {
+  const lists = await fc.sample<number[]>(fc.array(fc.nat({ max: 839 }), { minLength: 16, maxLength: 16 }), {
     numRuns: count,
     seed: 1_050,
-    unbiased: true,
+    plugins: [fc.unbiased()],
   });
   const programs = lists.map((list) => retryProgram(client, new Choices(list)));
   return [...new Map(programs.map((program) => [program.text(PLAIN), program])).values()];

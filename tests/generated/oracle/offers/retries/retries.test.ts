@@ -52,8 +52,11 @@ async function changesOf(sources: readonly Source[]): Promise<Change[]> {
 const shown = ({ tier, before, after }: Change): string =>
   createPatch(tier, `${before}\n`, `${after}\n`, '', '', { context: 100 });
 
-const SOURCES = NAMES.flatMap((name) =>
-  retryPrograms(name, (name === 'kip1050' ? 40 : 14) * SCALE).map((program, index) => ({
+const PROGRAMS = await Promise.all(
+  NAMES.map((name) => retryPrograms(name, (name === 'kip1050' ? 40 : 14) * SCALE)),
+);
+const SOURCES = PROGRAMS.flatMap((programs) =>
+  programs.map((program, index) => ({
     program,
     style: { isTyped: index % 2 === 0, hasSemicolons: index % 4 < 2 },
   })),

@@ -2,7 +2,7 @@
  * Generates whole kafkajs services: an entry point, work that depends on its input, a mistake, and the
  * author's own recovery.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Choices } from '../../generated/choices.js';
 
 export type Entry = 'function' | 'route' | 'queue' | 'batch' | 'consumer';
@@ -308,14 +308,13 @@ function serviceOf(choices: Choices): Service {
 }
 
 /** Up to `count` distinct services. */
-export function generatedServices(count: number, seed: number): Service[] {
-  const services = fc
-    .sample(fc.array(fc.nat(119), { minLength: 16, maxLength: 16 }), {
-      numRuns: 3 * count,
-      seed,
-      unbiased: true,
-    })
-    .map((numbers) => serviceOf(new Choices(numbers)));
+export async function generatedServices(count: number, seed: number): Promise<Service[]> {
+  const lists = await fc.sample<number[]>(fc.array(fc.nat(119), { minLength: 16, maxLength: 16 }), {
+    numRuns: 3 * count,
+    seed,
+    plugins: [fc.unbiased()],
+  });
+  const services = lists.map((numbers) => serviceOf(new Choices(numbers)));
   return [...new Map(services.map((service) => [JSON.stringify(service), service])).values()].slice(0, count);
 }
 

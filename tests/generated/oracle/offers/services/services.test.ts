@@ -13,7 +13,7 @@ import { play } from './play.js';
 import { breachesOf, type Breach } from './promises.js';
 
 const { SEED = 2, RUNS = IS_EXHAUSTIVE ? 1500 : 100 } = process.env;
-const GENERATED = generatedServices(Number(RUNS), Number(SEED));
+const GENERATED = await generatedServices(Number(RUNS), Number(SEED));
 const SERVICES = [
   ...GENERATED,
   ...GENERATED.flatMap(withDeadBranch).slice(0, Math.ceil(GENERATED.length / 20)),

@@ -1,5 +1,5 @@
 /* The work of the analysis grows about linearly with the length of a handler. Work is counted, not timed. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { runChecks } from '../../../../../src/analysis/results/runs/run-checks.js';
 import type { State } from '../../../../../src/analysis/domain/state.js';
@@ -123,8 +123,8 @@ function expectGrowth(
 const isQuadratic = (pattern: readonly string[]): boolean =>
   pattern.some((piece) => piece.includes('notify'));
 
-it.each(SHAPES)('the work grows about linearly with the %s', (name, piece, bodyOf) => {
-  fc.assert(
+it.each(SHAPES)('the work grows about linearly with the %s', async (name, piece, bodyOf) => {
+  await fc.assert(
     fc.property(fc.array(piece, { minLength: 1, maxLength: 4 }), (pattern) => {
       fc.pre(name !== 'independent branches' || !isQuadratic(pattern));
       expectGrowth(pattern, bodyOf);

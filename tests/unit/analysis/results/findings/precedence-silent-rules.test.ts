@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Linter } from 'eslint';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../../../../src/index.js';
 import { messagesOf } from '../../../../harness/lint.js';
@@ -29,7 +29,7 @@ describe.each(['recommended', 'strict'] as const)('turning off the silent rules 
 
   it.each(PROGRAMS.map((program, index) => [program, SEED + index] as const))(
     'changes no report in %s',
-    (program, seed) => {
+    async (program, seed) => {
       const code = readFileSync(path.join(import.meta.dirname, '../../../../corpus', program), 'utf8');
       const reportsWithout = (off: readonly string[]): Linter.LintMessage[] =>
         messagesOf(code, path.basename(program), {
@@ -40,8 +40,9 @@ describe.each(['recommended', 'strict'] as const)('turning off the silent rules 
       const silent = Object.keys(preset.rules ?? {}).filter((rule) =>
         reports.every(({ ruleId }) => ruleId !== rule),
       );
+      const subsets = await fc.sample(fc.subarray(silent), { seed, numRuns: 1 });
 
-      for (const off of [silent, ...fc.sample(fc.subarray(silent), { seed, numRuns: 1 })]) {
+      for (const off of [silent, ...subsets]) {
         expect(reportsWithout(off), `without ${off.join(', ')}`).toEqual(reports);
       }
     },
