@@ -297,4 +297,4 @@ function booleanAt(at: string, value: unknown): boolean | undefined {
   return value;
 }
 
-export const NO_SETTINGS: Settings = settingsOf({});
+export const NO_SETTINGS = settingsOf({});

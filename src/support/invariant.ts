@@ -2,7 +2,7 @@
  * Whether the analysis checks its own invariants. The tests turn this on. The build makes it `false`, which
  * removes the checks from the bundle.
  */
-export const CHECKS_INVARIANTS: boolean = process.env['KAFKA_TRANSACTIONS_INVARIANTS'] === 'true';
+export const CHECKS_INVARIANTS = process.env['KAFKA_TRANSACTIONS_INVARIANTS'] === 'true';
 
 /** Throws for a broken invariant, which is a bug in the plugin whatever the analysed code does. */
 export function failInvariant(

@@ -79,7 +79,7 @@ function runTimer(interpreter: Interpreter, call: Invocation, promise: Value): S
 }
 
 /** Awaits the winner of a race. */
-const finishRace: Native = computing((interpreter, call, promises, winner): Outcome[] => {
+const finishRace = computing((interpreter, call, promises, winner): Outcome[] => {
   const losers = elementsOf(interpreter, call.state, promises).items.filter((promise) => promise !== winner);
   // A timer such as `sleep(ms).then(() => { throw error; })` has run ahead of time. Having lost, it has
   // thrown nothing yet.

@@ -19,7 +19,7 @@ export function enclosingClass(node: TSESTree.Node): ClassNode | undefined {
 
 /** The innermost `try` whose block contains a node, within one function. */
 export function enclosingTry(node: TSESTree.Node): TSESTree.TryStatement | undefined {
-  for (let at: TSESTree.Node = node; at.parent && !isFunction(at); at = at.parent) {
+  for (let at = node; at.parent && !isFunction(at); at = at.parent) {
     if (at.parent.type === T.TryStatement && at.parent.block === at) return at.parent;
   }
   return undefined;

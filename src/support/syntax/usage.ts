@@ -33,7 +33,7 @@ const MUTATORS = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', '
  */
 export function isMutated(expression: TSESTree.Node): boolean {
   // Finds the whole chain of members that starts with the expression: `x.y.z` for `x`.
-  let access: TSESTree.Node = expression;
+  let access = expression;
   for (
     let at = wrapped(access);
     at.parent?.type === T.MemberExpression && at.parent.object === at;

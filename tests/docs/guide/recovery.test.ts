@@ -10,7 +10,7 @@ import { project } from '../../harness/temporary-project.js';
 import { fakes } from '../../harness/oracle/fakes/index.js';
 import { compiledProgram } from '../../harness/oracle/program.js';
 import { run } from '../../harness/oracle/run.js';
-import type { Fault as InjectedError, Trace } from '../../harness/oracle/trace.js';
+import type { Fault as InjectedError } from '../../harness/oracle/trace.js';
 import { blocksUnder } from '../../harness/manual/rule-documents.js';
 import {
   KafkajsCluster,
@@ -388,7 +388,7 @@ describe('Progress in a cursor of your own', () => {
       fault: InjectedError,
     ): Promise<{ calls: string[]; saved: string[]; exitCode: unknown }> {
       const saved: string[] = [];
-      const { events, exit }: Trace = await run(program, fakes, {
+      const { events, exit } = await run(program, fakes, {
         faults: [fault],
         driver: {
           drive(exports, running) {

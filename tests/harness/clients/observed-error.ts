@@ -4,7 +4,7 @@ import type { ErrorLayer, ErrorVariant } from '../../../src/clients/index.js';
 export function classesOf(error: object): string[] {
   const classes: string[] = [];
   for (
-    let prototype: object | null = Object.getPrototypeOf(error) as object | null;
+    let prototype = Object.getPrototypeOf(error) as object | null;
     prototype !== null && prototype !== Object.prototype;
     prototype = Object.getPrototypeOf(prototype) as object | null
   ) {

@@ -20,6 +20,8 @@ it.for(runnerProgramsFor(kafkajsClient, 'NestJS'))(
   (program) =>
     Scenario.run({}, async (scenario) => {
       const exports = await loadProgram(await scenario.startApplication(), kafkajsClient, program);
+      // NestJS declares its options as a class.
+      // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment
       const app = await NestFactory.createApplicationContext(exports['OrdersModule'] as Type, {
         logger: false,
         abortOnError: false,

@@ -20,10 +20,14 @@ it('keeps a report whose change cannot be built, says why, and fixes the others'
   const cwd = project({ 'a.js': broken, 'b.js': FIXABLE, 'fault.cjs': fault });
   const cli = path.join(import.meta.dirname, '../../../dist/kafka-transactions.js');
 
-  const out = execFileSync(process.execPath, ['-r', './fault.cjs', cli, 'check', '--fix', '-f', 'json'], {
-    cwd,
-    encoding: 'utf8',
-  });
+  const out = execFileSync(
+    process.execPath,
+    ['-r', path.join(cwd, 'fault.cjs'), cli, 'check', '--fix', '-f', 'json'],
+    {
+      cwd,
+      encoding: 'utf8',
+    },
+  );
 
   expect(JSON.parse(out) as CheckResult).toMatchObject({
     errors: [],

@@ -20,9 +20,9 @@ export async function patchOf(changes: readonly FileChange[], root: string): Pro
   const { createTwoFilesPatch, FILE_HEADERS_ONLY } = await import('diff');
   const options = { context: 3, headerOptions: FILE_HEADERS_ONLY };
   const patches = changes.map(({ file, text }) => {
-    const name = withVisibleControls(relativePath(file.path, root));
-    // An empty header puts a tab after the name. Without it, `patch` ends the name at its first space.
-    const header = name.includes(' ') ? '' : undefined;
+    const name = relativePath(file.path, root);
+    // A blank header puts a tab after the name. Without it, `patch` ends the name at its first space.
+    const header = name.includes(' ') ? ' ' : undefined;
     return createTwoFilesPatch(`a/${name}`, `b/${name}`, file.text, text, header, header, options);
   });
   return patches.join('');

@@ -37,8 +37,9 @@ export async function distinctPrograms(
       const digest = createHash('sha1').update(text).digest('base64');
       if (!byDigest.has(digest)) byDigest.set(digest, list);
     }
-    if (byDigest.size === before)
+    if (byDigest.size === before) {
       throw new RangeError(`${choices} choices make no more than ${before} programs`);
+    }
   }
 }
 

@@ -48,7 +48,7 @@ export const STANDARD_CLIENTS: readonly TestClient[] = [
 ];
 
 /** The clients of this run. */
-export const CLIENTS: readonly TestClient[] = IS_EXTRA ? extraClients() : STANDARD_CLIENTS;
+export const CLIENTS = IS_EXTRA ? extraClients() : STANDARD_CLIENTS;
 
 /** The clients of this run that have one of these profiles. */
 export const clientsOf = (...profiles: readonly TestClient['profile'][]): TestClient[] =>

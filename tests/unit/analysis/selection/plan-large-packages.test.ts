@@ -38,6 +38,8 @@ function analysed(
       names.flatMap((name) => {
         const context = { filename: project.path(name), cwd: project.root, settings: {} };
         const text = readFileSync(context.filename, 'utf8');
+        // Only the text decides whether a file is skipped.
+        // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment
         if (skipReasonOf({ text } as ReturnType<typeof sourceOf>, context)) return [];
         const { budget, findings = [], limits = [] } = analysisOf(sourceOf(text), context) ?? {};
         return [

@@ -121,13 +121,21 @@ it('check --diff writes nothing, and its patch does what --fix does', async () =
 });
 
 describe('the patch of check --diff', () => {
-  it('is taken by `patch -p1` where a path has a space', async () => {
-    const cwd = project({ 'Order Service/a.js': FIXABLE });
-    const { out } = await invoked(['check', '--diff'], cwd);
-    execFileSync('patch', ['-p1', '--batch'], { cwd, input: out, stdio: 'pipe' });
+  it.each(['Order Service/a.js', 'Aufträge/a.js', 'Neue Aufträge/a.js'])(
+    'is taken by `patch -p1` and `git apply` for %s',
+    async (file) => {
+      for (const [command, ...args] of [
+        ['patch', '-p1', '--batch'],
+        ['git', 'apply'],
+      ] as const) {
+        const cwd = project({ [file]: FIXABLE });
+        const { out } = await invoked(['check', '--diff'], cwd);
+        execFileSync(command, args, { cwd, input: out, stdio: 'pipe' });
 
-    expect(read(cwd, 'Order Service/a.js')).toBe(FIXED);
-  });
+        expect(read(cwd, file)).toBe(FIXED);
+      }
+    },
+  );
 
   it.each([
     ['the nearest common folder', {}, '..'],

@@ -43,7 +43,7 @@ describe('a helper before the transaction', () => {
     ),
     twins(
       'one that pauses without polling shared state',
-      (loop: string) => pausing('prepare', `${loop} await sleep(5); held.add('orders');`),
+      (loop) => pausing('prepare', `${loop} await sleep(5); held.add('orders');`),
       'for (let round = 0; round < 30; round++)',
       "while (held.has('orders'))",
     ),
@@ -54,7 +54,7 @@ describe('a helper before the transaction', () => {
     ],
     twins(
       'one that updates a row, and throws if it is missing',
-      (name: string) => helper(name)(refusing('findByIdAndUpdate')),
+      (name) => helper(name)(refusing('findByIdAndUpdate')),
       'updateOrder',
       'claimOrder',
     ),
