@@ -39,12 +39,15 @@ const deferred = {
   core: 'src/analysis/core.ts',
 };
 
+// pre-commit builds and runs its hook with `nodejs`, which a distribution may keep at version 20 beside a
+// newer `node`. That is the reason for the target, and for tsdown 0.21: later releases fail there.
 export default defineConfig([
   // CommonJS, because a rule must load code synchronously, under Yarn's Plug'n'Play too. The files of esm/
   // wrap it for `import`.
   {
     entry: { ...exported, ...deferred, cli: 'src/cli/kafka-transactions.ts' },
     platform: 'node',
+    target: 'es2022',
     format: 'cjs',
     define: { 'process.env.KAFKA_TRANSACTIONS_INVARIANTS': "'false'" },
     inputOptions: { resolve: { conditionNames: ['bundled', 'node', 'import', 'require', 'default'] } },
@@ -64,7 +67,7 @@ export default defineConfig([
     deps: { neverBundle: ['@typescript-eslint/utils'], onlyBundle: false },
     plugins: [licences('index')],
     dts: { entry: Object.values(exported) },
-    checks: { bundlerTimings: false, legacyCjs: false },
+    checks: { pluginTimings: false },
     copy: 'esm/*',
     report: false,
   },
@@ -72,11 +75,12 @@ export default defineConfig([
     entry: { [file]: createRequire(import.meta.url).resolve(name) },
     outDir: 'dist/vendor',
     platform: 'node',
+    target: 'es2022',
     format: 'cjs',
     deps: { alwaysBundle: [/./], onlyBundle: false },
     outputOptions: { codeSplitting: false },
     plugins: [licences(file)],
-    checks: { bundlerTimings: false, legacyCjs: false },
+    checks: { pluginTimings: false },
     minify: true,
     dts: false,
     report: false,

@@ -114,7 +114,7 @@ await build({
   entry: 'scripts/bench/*-process.ts',
   outDir: COMPILED,
   fixedExtension: false,
-  deps: { neverBundle: true },
+  deps: { skipNodeModulesBundle: true },
   dts: false,
   logLevel: 'warn',
 });
