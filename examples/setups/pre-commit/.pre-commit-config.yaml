@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: b129fa6cfdfea8fa51a9d844ae0288dd52bff3b3
+    rev: 1c2324ab54bb6baa39603048d1943e1cf9c4194a
     hooks:
       - id: kafka-transactions
         args: [--fix]
