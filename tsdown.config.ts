@@ -40,7 +40,7 @@ const deferred = {
 };
 
 // pre-commit builds and runs its hook with `nodejs`, which a distribution may keep at version 20 beside a
-// newer `node`. That is the reason for the target, and for tsdown 0.21: later releases fail there.
+// newer `node`. That is the reason for the target, and for tsdown 0.21: 0.23 fails there.
 export default defineConfig([
   // CommonJS, because a rule must load code synchronously, under Yarn's Plug'n'Play too. The files of esm/
   // wrap it for `import`.

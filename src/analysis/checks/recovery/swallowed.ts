@@ -233,8 +233,8 @@ export const swallowed: Check = (context) => {
     const ignoresResult = fatalLists.omits(origin);
     // A producer that still works may be kept after an error that the handler names, but not by default.
     const isDefault = error.table !== undefined && (origin.mask & unknownVariants(error.table)) !== 0n;
-    // An answered abort is a right default. But a handler that goes by a list, or whose script then ends as
-    // if it had succeeded, must answer with an exit.
+    // A handler may abort and go on if it reacts to a refused abort. That reaction must be an exit if the
+    // handler lists fatal errors, or if its script then ends as if it had succeeded.
     const lacksExit =
       (ignoresResult || endsScript) && fates.refusals.after(origin).some(({ exit }) => exit?.kind !== 'exit');
     const isKept = (fate: Fate): boolean =>
