@@ -23,5 +23,6 @@ export { explainSource } from './results/explain/explain.js';
 export { looksLikeOtherProduct } from './name-guesses/clients.js';
 export { summaryOf } from './results/notes/importers.js';
 export { keptProducersIn } from './results/notes/kept-producers.js';
+export { unreachedCallsIn } from './results/notes/unreached-calls.js';
 export { isOfOwnTransaction } from './results/notes/unchecked-causes.js';
 export { uncheckedTransactionsIn, untracedIn } from './results/notes/unchecked-transactions.js';

@@ -2,8 +2,9 @@
  * The limits that can make the analysis skip a file, a caller or an entry point, or stop one early. Raising
  * one checks more code and takes longer: measure both with `npm run compare -- large --slips`.
  *
- * "Notice" says how the user learns that the limit was reached. Where there is none, `check` may still note a
- * call that it could not follow. docs/rules/require-complete-analysis.md tells users what they can miss.
+ * "Notice" says how the user learns that the limit has left something out. A `step-limit` note and a report
+ * of `require-complete-analysis` both fail `--error-on-unchecked`. results/notes/unreached-calls.ts says
+ * which calls "may be hidden". docs/rules/require-complete-analysis.md tells users what they can miss.
  *
  * Limits of caches, of display, and of the precision of values and helper calls are defined where they apply.
  */
@@ -45,7 +46,7 @@ export const MAX_INDEXED_FILES = 10_000;
 /**
  * The most files that are searched for Kafka code from one entry of an installed package: of a wrapper, and
  * of a package that only may be one. It keeps frameworks cheap, but can miss a transaction deep inside.
- * Notice: none.
+ * Notice: an `unreadable-package` note, if a further file has a transaction.
  */
 export const MAX_INSTALLED_FILES = { wrapper: 500, other: 100 };
 
@@ -55,7 +56,8 @@ export const MAX_INSTALLED_FILES = { wrapper: 500, other: 100 };
  * A package is large if more of its files than this can reach a transaction. To keep its lint short, imports
  * that are far from Kafka are not executed, callers are pruned early and get fewer steps, and a function that
  * several files give a publisher is checked with one of them.
- * Notice: a `step-limit` note if a caller runs out of steps, and otherwise none.
+ * Notice: a `step-limit` note if a caller runs out of steps, or if another file gives a function other
+ * publishers. For pruning, see {@link COSTLY_STEPS}.
  */
 export const MAX_SMALL_FILES = 40;
 
@@ -69,34 +71,36 @@ export const MAX_SMALL_CODE = { files: 5, words: 6_000 };
  * A method name is common if more files than this have it, among those that can reach a transaction. It then
  * selects callers only within two imports of a file that defines it or exports its object. Otherwise every
  * `update()` would be executed.
- * Notice: none.
+ * Notice: a `step-limit` note on a call that may be hidden.
  */
 export const MAX_FILES_WITH_NAME = 12;
 
 /**
  * If more files of a package can reach a transaction, any name selects callers only within four imports (see
  * `passedOnNearby`). Otherwise one import cycle selects the whole package.
- * Notice: none.
+ * Notice: a `step-limit` note on a call that may be hidden.
  */
 export const MAX_FILES_FOR_ANY_DISTANCE = 300;
 
 /**
  * An import without Kafka whose top level is longer holds schemas or the like. In a large package, its values
  * stay unknown unless a transaction or an error depends on them.
- * Notice: none.
+ * Notice: none. The file is executed after all for a client's settings, a worker's concurrency, or a function
+ * that gets a publisher. Its other values are unknown before the begin, as those from the environment are.
  */
 export const MAX_TOP_LEVEL_INSTRUCTIONS = 3_000;
 
 /**
  * If such a top level makes more calls and has few functions, it is left out in a small package too.
- * Notice: none.
+ * Notice: as for {@link MAX_TOP_LEVEL_INSTRUCTIONS}.
  */
 export const MAX_TOP_LEVEL_CALLS = 1_000;
 
 /**
  * The search for error handlers executes this many routers of a small package for each linted file. If there
  * are more, it skips those that seem to have no handler and do not mount the route.
- * Notice: none.
+ * Notice: a `step-limit` note on a route that a skipped router may mount, if an error handler's place is
+ * then unknown.
  */
 export const MAX_EXECUTED_ROUTERS = 20;
 
@@ -133,49 +137,49 @@ export const MAX_SEARCHED_FILES = 200;
 /**
  * How many levels of importers are searched for the code that injects a value. Each level multiplies the
  * files to execute.
- * Notice: none.
+ * Notice: a `step-limit` note on a call that may be hidden.
  */
 export const MAX_INJECTION_DISTANCE = 3;
 
 /**
  * A type with more implementations, such as an interface for command handlers, is not resolved to any of
  * them. A wrong choice would give false reports.
- * Notice: none.
+ * Notice: a `step-limit` note on a call that may be hidden.
  */
 export const MAX_IMPLEMENTATIONS = 4;
 
 /**
  * The steps of a file that constructs a service, besides a share for the length of its top level. What it
  * injects later is not seen.
- * Notice: none.
+ * Notice: a `step-limit` note on a call that may be hidden, or on a route whose error handlers are searched.
  */
 export const MAX_WIRING_STEPS = 15_000;
 
 /**
  * The further steps that all such files together may take to build tables, before those use up their own
  * steps.
- * Notice: none.
+ * Notice: as for {@link MAX_WIRING_STEPS}.
  */
 export const MAX_WIRING_TABLE_STEPS = 40_000;
 
 /**
  * The most fields, items and captured variables of an argument that are searched for a publisher. The search
  * is repeated for many calls, so one in a huge context object can be missed.
- * Notice: none.
+ * Notice: a `step-limit` note on a call that may be hidden.
  */
 export const MAX_SEARCHED_PARTS = 200;
 
 /**
  * The most sets of dependencies with which one function becomes an entry point. Each costs a run of the
  * function, and further ones are usually alike.
- * Notice: none.
+ * Notice: a `step-limit` note, if a further set has another publisher that the function may use.
  */
 export const MAX_DEPENDENCY_SETS = 2;
 
 /**
  * A file whose client was inferred runs again with its injected producer only if it has taken fewer steps
  * than this. A costlier one lacks the rules that need the exact client.
- * Notice: `check` says "an unidentified client".
+ * Notice: `check` says "an unidentified client", and has a `step-limit` note if a dependency is injected.
  */
 export const MAX_STEPS_TO_REFINE = 10_000;
 
@@ -192,14 +196,14 @@ export const MAX_ACTIVATIONS = 3;
 /**
  * The most states from which one entry point runs again with its old producer. As many more may have a new
  * one. Each costs a run, and a reuse that only a further state shows is missed.
- * Notice: none.
+ * Notice: a `step-limit` note. For a call that may never happen, only if a recovery is then assumed.
  */
 export const MAX_SECOND_CALLS = 6;
 
 /**
  * Second calls that may never happen only show whether the producer is replaced. No further one is started
  * once those of an entry point have taken this many steps.
- * Notice: none.
+ * Notice: as for {@link MAX_SECOND_CALLS}.
  */
 export const MAX_OPTIONAL_STEPS = 1_500;
 

@@ -60,3 +60,9 @@ export function otherRoutersOf(
   return (file) =>
     hasOnlyRouter(file) && !related().has(file) && (endsWithRoute(file) || !mayAffectOtherRoutes(file));
 }
+
+/** The routers that import a file, directly or not, and have a `use()` with which they may mount it. */
+export function routersAbove(file: string, root: string): string[] {
+  const importers = reachableFrom([file], (imported) => importersOf(imported, root));
+  return [...importers].filter((other) => hasOnlyRouter(other) && readSource(other)?.includes('.use('));
+}

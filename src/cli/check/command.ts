@@ -84,9 +84,13 @@ async function preparePatch(changes: readonly FileChange[], io: Io): Promise<str
   return patch;
 }
 
+const LIMIT_RULE = 'require-complete-analysis';
+
 function exitCodeOf(result: CheckResult, values: Values, hasTooManyWarnings: boolean): number {
   if (result.errors.length > 0) return 2;
-  if (values['error-on-unchecked'] && uncheckedIn(result) > 0) return 1;
+  // The rule for limits is only a warning in `recommended`.
+  const isUnchecked = uncheckedIn(result) > 0 || result.reports.some(({ rule }) => rule === LIMIT_RULE);
+  if (values['error-on-unchecked'] && isUnchecked) return 1;
   return countOf(result.reports, 'error') > 0 || hasTooManyWarnings || result.pruneCommands ? 1 : 0;
 }
 

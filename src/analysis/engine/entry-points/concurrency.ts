@@ -7,6 +7,7 @@ import type { Call, Decorator } from '../../ir/instructions.js';
 import { isOlderThan } from '../../project/installed/releases.js';
 import { PREFETCH, type JobQueue } from '../../project/job-queues.js';
 import { find, nodesOf, type Node } from '../../project/references.js';
+import { forceNeeded } from '../imports.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
 import { asWritten } from '../objects/overrides.js';
 import { supervisorOf } from './workers.js';
@@ -82,7 +83,7 @@ export function concurrencyOfCall(
     args.map((arg) => {
       // Bull takes a number in place of the option: `queue.process(10, handler)`.
       const given = state.get(arg)?.fields.get(option) ?? arg;
-      return constantOf(interpreter.force(state, given));
+      return constantOf(forceNeeded(interpreter, state, given));
     }),
   );
 }

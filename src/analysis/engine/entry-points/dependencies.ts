@@ -56,6 +56,61 @@ function exportsOf(interpreter: Interpreter, value: Value): readonly string[] {
   return file === undefined ? [] : interpreter.project.transactionalNamesOf(file);
 }
 
+/** For each part of a value, what holds it, and under which field name. */
+type Holders = Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>;
+
+/** The clients and the transacting functions that a value holds. */
+interface TransactingParts {
+  readonly found: readonly Value[];
+  readonly holders: Holders;
+  /** The exports that reach a transaction, if a part is a whole module. */
+  readonly exports: readonly string[];
+}
+
+/** Undefined if a value reaches neither a client nor a transaction. */
+export function transactingPartsOf(
+  interpreter: Interpreter,
+  state: State,
+  start: Value,
+): TransactingParts | undefined {
+  if (start.kind === 'constant') return undefined;
+  // Most arguments are unknown data, which holds nothing.
+  if (start.kind === 'term' && start.op !== 'module' && !CLIENT_SHAPES.has(start.shape?.is)) return undefined;
+
+  // Searches from the value down to the transacting parts, and remembers what holds each part.
+  const holders: Holders = new Map();
+  const found: Value[] = [];
+  const exports: string[] = [];
+  reachableFrom<Value>([start], (value) => {
+    const exported = exportsOf(interpreter, value);
+    exports.push(...exported);
+    const isTransacting =
+      value.kind === 'closure'
+        ? interpreter.project.isTransacting(value.fn)
+        : exported.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
+    if (isTransacting) found.push(value);
+    if (isTransacting || value.kind === 'term') return [];
+    if (holders.size >= MAX_SEARCHED_PARTS) {
+      interpreter.wiring?.noteUnsearchedParts();
+      return [];
+    }
+    const parts = partsOf(interpreter, state, value).filter(([, part]) => part.kind !== 'constant');
+    for (const [name, part] of parts) {
+      appendTo(holders, part, { name, holder: value });
+    }
+    return parts.map(([, part]) => part);
+  });
+  return found.length > 0 ? { found, holders, exports } : undefined;
+}
+
+/** The fields on the way to some parts, such as `bus` and `publish` for `context.bus.publish`. */
+export function fieldsLeadingTo(parts: readonly Value[], holders: Holders): { name: string; value: Value }[] {
+  const onTheWay = reachableFrom(parts, (part) => holders.get(part)?.map(({ holder }) => holder) ?? []);
+  return [...onTheWay].flatMap((value) =>
+    (holders.get(value) ?? []).flatMap(({ name }) => (name === undefined ? [] : { name, value })),
+  );
+}
+
 /**
  * The names of the methods through which a value reaches a client or a transaction; undefined if it reaches
  * neither.
@@ -63,40 +118,14 @@ function exportsOf(interpreter: Interpreter, value: Value): readonly string[] {
 export function transactingMembersOf(
   interpreter: Interpreter,
   state: State,
-  start: Value,
+  value: Value,
 ): string[] | undefined {
-  if (start.kind === 'constant') return undefined;
-  // Most arguments are unknown data, which holds nothing.
-  if (start.kind === 'term' && start.op !== 'module' && !CLIENT_SHAPES.has(start.shape?.is)) return undefined;
-
-  // Searches from the value down to the transacting parts, and remembers what holds each part.
-  const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>();
-  const found: Value[] = [];
-  const names = new Set<string>();
-  reachableFrom<Value>([start], (value) => {
-    const exported = exportsOf(interpreter, value);
-    for (const name of exported) names.add(name);
-    const isTransacting =
-      value.kind === 'closure'
-        ? interpreter.project.isTransacting(value.fn)
-        : exported.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
-    if (isTransacting) found.push(value);
-    if (isTransacting || value.kind === 'term' || holders.size >= MAX_SEARCHED_PARTS) return [];
-    const parts = partsOf(interpreter, state, value).filter(([, part]) => part.kind !== 'constant');
-    for (const [name, part] of parts) {
-      appendTo(holders, part, { name, holder: value });
-    }
-    return parts.map(([, part]) => part);
-  });
-  if (found.length === 0) return undefined;
-
-  // Goes back up from those parts, and collects the names under which they can be called.
-  for (const value of reachableFrom(found, (part) => holders.get(part)?.map(({ holder }) => holder) ?? [])) {
-    for (const { name } of holders.get(value) ?? []) {
-      if (name !== undefined && name !== 'constructor' && mayBeCalledDirectly(value)) names.add(name);
-    }
-  }
-  return [...names];
+  const parts = transactingPartsOf(interpreter, state, value);
+  if (!parts) return undefined;
+  const methods = fieldsLeadingTo(parts.found, parts.holders).filter(
+    (field) => field.name !== 'constructor' && mayBeCalledDirectly(field.value),
+  );
+  return [...new Set([...parts.exports, ...methods.map(({ name }) => name)])];
 }
 
 /**

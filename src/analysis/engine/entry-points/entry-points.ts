@@ -252,7 +252,7 @@ export class EntryPoints {
     const activations = this.#activations.get(fn) ?? [];
     if (activations.length >= MAX_ACTIVATIONS) {
       if (hasOtherCode(this.interpreter, entry, activations)) {
-        this.interpreter.coverage.dropped.add(entry.at ?? fn.at);
+        this.interpreter.coverage.noteOmission('instances', entry.at ?? fn.at);
       }
       return;
     }

@@ -13,6 +13,7 @@ import { reachable, sharedContents } from '../../domain/reachability.js';
 import { isUninitialised, type Session } from '../../domain/sessions.js';
 import { Site } from '../../domain/sites.js';
 import { newMark, State, type Outcome } from '../../domain/state.js';
+import type { Location } from '../../ir/instructions.js';
 import { behaviourOf } from './entry-kinds.js';
 import { invoke } from './invoke.js';
 import type { Entry, Invocation, Interpreter } from '../interpreter.js';
@@ -86,6 +87,22 @@ interface Start {
   readonly errors: ErrorRecord[];
 }
 
+/** Whether a second call may never happen, and so serves only to find a recovery. */
+const isOptional = ({ certainErrors, errors }: Start): boolean =>
+  certainErrors.length === 0 && errors.length > 0;
+
+/** The errors whose optional second call a limit has left out, each with the place of its entry point. */
+export const errorsWithoutSecondCall = runState(() => new Map<ErrorRecord, Location>());
+
+function noteSkipped(interpreter: Interpreter, entry: Entry, start: Start): void {
+  const at = entry.at ?? interpreter.coverage.current.at;
+  if (isOptional(start)) {
+    for (const error of start.errors) errorsWithoutSecondCall(interpreter).set(error, at);
+  } else {
+    interpreter.coverage.noteOmission('second-calls', at);
+  }
+}
+
 const isReplaced = (error: ErrorRecord): boolean => has(error, Status.Replaced);
 
 const isClosedInLoop = (error: ErrorRecord): boolean => !!error.loop && has(error, Status.ClosedOrReplaced);
@@ -97,17 +114,15 @@ const hasReplaced = ({ errors }: Start): boolean => errors.some(isReplaced);
  * without and with a replaced producer, and those that may never happen.
  */
 function withinLimit(starts: readonly Start[]): Start[] {
-  const certain = starts.filter(
-    ({ certainErrors, errors }) => certainErrors.length > 0 || errors.length === 0,
-  );
+  const certain = starts.filter((start) => !isOptional(start));
   return [
     certain.filter((start) => !hasReplaced(start)),
     certain.filter(hasReplaced),
-    starts.filter((start) => !certain.includes(start)),
+    starts.filter(isOptional),
   ].flatMap((group) => group.slice(0, MAX_SECOND_CALLS));
 }
 
-/** The different states from which the entry point runs again. */
+/** The different states from which the entry point may run again. */
 function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly Outcome[]): Start[] {
   const { repeats, consumes } = behaviourOf(entry);
   const mayReplace = outcomes.some(
@@ -151,7 +166,7 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
     start.certainErrors.push(...certainErrors);
     start.errors.push(...errors);
   }
-  return withinLimit([...starts.values()]);
+  return [...starts.values()];
 }
 
 /** What a second call inherits from the state in which the first one has ended. */
@@ -186,11 +201,11 @@ export function callAgain(
   outcomes: readonly Outcome[],
 ): void {
   let optionalSteps = 0;
-  for (const start of startsAfter(interpreter, entry, outcomes)) {
+  const remaining = new Set(startsAfter(interpreter, entry, outcomes));
+  for (const start of withinLimit([...remaining])) {
     const { certainErrors, errors } = start;
-    // Without `certainErrors`, the call may never happen, and serves only to find a recovery.
-    const isOptional = certainErrors.length === 0 && errors.length > 0;
-    if (isOptional && optionalSteps > MAX_OPTIONAL_STEPS) break;
+    if (isOptional(start) && optionalSteps > MAX_OPTIONAL_STEPS) break;
+    remaining.delete(start);
 
     const stepsLeft = interpreter.stepsLeft + interpreter.reserve;
     // Each start has its own site, because a summary of an earlier start would hide this one's events.
@@ -201,6 +216,7 @@ export function callAgain(
     interpreter.previous = certainErrors;
     runSecondCall(interpreter, entry, inherited, site, first);
     interpreter.previous = undefined;
-    optionalSteps += isOptional ? stepsLeft - interpreter.stepsLeft - interpreter.reserve : 0;
+    optionalSteps += isOptional(start) ? stepsLeft - interpreter.stepsLeft - interpreter.reserve : 0;
   }
+  for (const start of remaining) noteSkipped(interpreter, entry, start);
 }

@@ -9,7 +9,8 @@ import { isActive } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import type { Closure, Value } from '../../domain/values.js';
 import type { IrFunction, IrModule } from '../../ir/instructions.js';
-import type { Handovers } from '../../selection/injection/wiring-files.js';
+import type { Handovers, Injection } from '../../selection/injection/wiring-files.js';
+import { dependencyKeysOf } from './dependency-keys.js';
 import { scopeOf } from '../imports.js';
 import type { Entry, Invocation, Interpreter } from '../interpreter.js';
 import { publish } from '../shared-state.js';
@@ -28,7 +29,10 @@ export class Wiring {
   readonly #entered = new Set<IrFunction>();
   readonly #callbacks = new Set<Closure>();
 
+  readonly #injections: Injection[] = [];
+
   #tableSteps = 0;
+  #isCut = false;
 
   constructor(
     private readonly interpreter: Interpreter,
@@ -38,7 +42,17 @@ export class Wiring {
   ) {}
 
   get handovers(): Handovers {
-    return { recipients: this.#recipients, decorations: [...this.interpreter.attached.keys()] };
+    return {
+      recipients: this.#recipients,
+      decorations: [...this.interpreter.attached.keys()],
+      injections: this.#injections,
+      isCut: this.#isCut,
+    };
+  }
+
+  /** A value has more parts than are searched for a dependency. */
+  noteUnsearchedParts(): void {
+    if (this.purpose === 'dependencies') this.#isCut = true;
   }
 
   /** The dependencies that a function of the linted file is known to get. */
@@ -66,22 +80,21 @@ export class Wiring {
    * Records a call that passes dependencies to another file. In `args`, the arguments that reach no
    * transaction are undefined.
    */
-  note(
-    callee: Closure,
-    { state, site, receiver: self }: Invocation,
-    args: readonly (Value | undefined)[],
-  ): void {
+  note(callee: Closure, call: Invocation, args: readonly (Value | undefined)[]): void {
     const { interpreter, entries } = this;
+    const { state, site, receiver: self } = call;
     const { fn } = callee;
     const calls = this.#recipients.get(fn.at.file) ?? new Set<string>();
     // See `Handovers.recipients` for why a large package records the function instead of the call.
     const { start, file } = interpreter.project.isLarge ? fn.at : site.at;
     this.#recipients.set(fn.at.file, calls.add(`${start} ${file}`));
-    if (fn.at.file !== interpreter.project.linted.file) return;
     const known = entries.filter((entry) => entry.callee.fn === fn);
-    if (known.length >= MAX_DEPENDENCY_SETS) return;
     const isDuplicate = known.some((entry) => args.every((arg, index) => arg === entry.args?.[index]));
-    if (isDuplicate) return;
+    const isEntry =
+      fn.at.file === interpreter.project.linted.file && known.length < MAX_DEPENDENCY_SETS && !isDuplicate;
+    const keys = dependencyKeysOf(interpreter, fn, call, args);
+    this.#injections.push({ callee: fn.at, call: site.at, keys, isEntry });
+    if (!isEntry) return;
 
     const receiver = self.kind === 'object' && fn.kind !== 'constructor' ? self : undefined;
     publish(
@@ -127,7 +140,10 @@ export class Wiring {
 
   /** Gives the running file more steps, for a table. */
   extend(steps: number): void {
-    if (this.#tableSteps + steps > MAX_WIRING_TABLE_STEPS) return;
+    if (this.#tableSteps + steps > MAX_WIRING_TABLE_STEPS) {
+      this.#isCut = true;
+      return;
+    }
     this.#tableSteps += steps;
     this.interpreter.stepsLeft += steps;
   }
@@ -142,12 +158,14 @@ export class Wiring {
       const grant = MAX_WIRING_STEPS + 2 * module.main.instructionCount;
       interpreter.stepsLeft = grant;
       this.#runFile(module);
+      this.#isCut ||= interpreter.stepsLeft <= 0;
       steps += grant - interpreter.stepsLeft;
     }
     interpreter.stepsLeft = MAX_WIRING_STEPS;
     if (!this.files.includes(interpreter.project.linted.file)) {
       interpreter.models.resolveServices(interpreter);
     }
+    this.#isCut ||= interpreter.stepsLeft <= 0;
     interpreter.wiring = undefined;
     return steps + this.#tableSteps + MAX_WIRING_STEPS - interpreter.stepsLeft;
   }

@@ -1,4 +1,5 @@
 /* Records what each entry point reaches, and leaves out the entry points that a run was told to skip. */
+import { addTo } from '../../../support/multimap.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { VariantTable } from '../../domain/variants.js';
@@ -12,6 +13,15 @@ export type Gap =
   | 'lost-errors'
   /** It has reached a limit. */
   | 'cut';
+
+/** What a limit has left out of an entry point. `check` has a note for each. */
+export type EntryOmission =
+  /** Further instances of its function, which lead to other code. */
+  | 'instances'
+  /** Some of the states in which the next call finds it after a failure. */
+  | 'second-calls'
+  /** Code that may register its error handler, or decide whether that handler gets its errors. */
+  | 'error-handlers';
 
 /** What one entry point, or a module's top level, reaches. */
 export interface Reach {
@@ -38,8 +48,8 @@ export class Coverage {
   readonly scheduled = new Set<IrFunction>();
   /** The entry points that were left out because they have no hazard. */
   readonly harmless = new Set<IrFunction>();
-  /** The functions that were entry points too often, so that some of the code that they call was left out. */
-  readonly dropped = new Set<Location>();
+  /** The entry points that a limit has left something out of. */
+  readonly omissions = new Map<Location, Set<EntryOmission>>();
   #current: IrFunction;
 
   /**
@@ -85,6 +95,10 @@ export class Coverage {
   /** @param isValuesOnly - As for {@link called}. */
   noteGap(gap: Gap, isValuesOnly: boolean, entry = this.#current): void {
     this.#reachOf(isValuesOnly ? this.main : entry).gaps.add(gap);
+  }
+
+  noteOmission(omission: EntryOmission, at = this.#current.at): void {
+    addTo(this.omissions, at, omission);
   }
 
   /** Whether an entry point has a gap, or the top level whose state it starts from. */

@@ -20,7 +20,9 @@ export const searchOtherFiles = oncePer((interpreter: Interpreter): NestHandler[
   const handlers = runForValues(interpreter, () => {
     runErrorPlugins(interpreter);
     if (others.length > 0) {
-      new Wiring(interpreter, others, 'error-handlers').run();
+      const search = new Wiring(interpreter, others, 'error-handlers');
+      search.run();
+      if (search.handovers.isCut) interpreter.coverage.noteOmission('error-handlers', interpreter.entry?.at);
     }
     return files
       .flatMap((file) => project.load(file) ?? [])

@@ -16,11 +16,9 @@ import { NEST_TRANSPORT, requiresClient, wrapsClient } from './wrapper-manifests
 
 const SCRIPT = /\.[cm]?[jt]sx?$/;
 
-/** An entry of a package, and the scripts that it leads to by relative imports. */
-export const filesBehind = perSnapshot((entry): readonly string[] => {
-  const folder = installedPackageOf(entry);
-  if (folder === undefined) return [entry];
-  const limit = MAX_INSTALLED_FILES[wrapsClient(folder) ? 'wrapper' : 'other'];
+const limitFor = (folder: string): number => MAX_INSTALLED_FILES[wrapsClient(folder) ? 'wrapper' : 'other'];
+
+function scriptsBehind(entry: string, folder: string, limit: number): string[] {
   const scriptsImportedBy = (file: string): string[] =>
     scanFile(file)
       .imports.filter(({ specifier }) => specifier.startsWith('.'))
@@ -32,6 +30,12 @@ export const filesBehind = perSnapshot((entry): readonly string[] => {
     count++ < limit && obstacleIn(file) !== 'too-large' ? scriptsImportedBy(file) : [],
   );
   return [...files].slice(0, limit);
+}
+
+/** An entry of a package, and the scripts that it leads to by relative imports. */
+export const filesBehind = perSnapshot((entry): readonly string[] => {
+  const folder = installedPackageOf(entry);
+  return folder === undefined ? [entry] : scriptsBehind(entry, folder, limitFor(folder));
 });
 
 /** The scripts and declaration files of a package, whether or not an entry leads to them. */
@@ -64,6 +68,12 @@ function exposesKafka(file: string): boolean {
   );
 }
 
+/** Whether a file makes a wrapper of a package that lists no client for run time. */
+function hasRunnerOrTransport(file: string, folder: string): boolean {
+  const { runner, spelling } = scanFile(file);
+  return runner !== undefined || (spelling.isKafkaLike && dependenciesIn(folder).has(NEST_TRANSPORT));
+}
+
 /**
  * Whether a package is read. If it does not require a client, its code decides: a framework may use Kafka
  * only as an internal transport, NestJS's transport may serve another broker, and the runner needs only a
@@ -73,17 +83,24 @@ export function isWrapper(folder: string, entry: string): boolean {
   if (requiresClient(folder)) return true;
   // Reading all scripts of a framework is much faster than scanning them for imports.
   if (wrapsClient(folder)) return filesIn(folder).some(exposesKafka) && filesBehind(entry).some(exposesKafka);
-  return filesBehind(entry)
-    .map(scanFile)
-    .some(
-      ({ runner, spelling }) =>
-        runner !== undefined || (spelling.isKafkaLike && dependenciesIn(folder).has(NEST_TRANSPORT)),
-    );
+  return filesBehind(entry).some((file) => hasRunnerOrTransport(file, folder));
 }
+
+/** A file with a transaction that would make a wrapper of its package, if the search went that far. */
+export const findUnsearchedTransaction = perSnapshot((entry): string | undefined => {
+  const folder = installedPackageOf(entry);
+  if (folder === undefined) return undefined;
+  const hasTransaction = (file: string): boolean =>
+    mentionsTransactions(file) &&
+    (wrapsClient(folder) ? exposesKafka(file) : hasRunnerOrTransport(file, folder));
+  if (filesBehind(entry).length < limitFor(folder) || !filesIn(folder).some(hasTransaction)) return undefined;
+  return scriptsBehind(entry, folder, Infinity).slice(limitFor(folder)).find(hasTransaction);
+});
 
 /** Why the code of a wrapper is not read. */
 export type Obstacle =
   | 'too-large'
+  | 'too-deep'
   | 'minified'
   | 'es5'
   | 'inlined-client'

@@ -13,6 +13,7 @@ import { isFile, isInside } from '../file-system.js';
 import { installedPackageOf } from '../installed/installed-paths.js';
 import {
   declarationsBeside,
+  findUnsearchedTransaction,
   isInstalledDeclaration,
   isWrapper,
   unreadableBehind,
@@ -308,4 +309,18 @@ const resolverOf = perProject((from, root): ((specifier: string) => ImportTarget
 export function resolveSpecifier(specifier: string, from: string, root: string): ImportTarget {
   const installed = isOwnPath(from, root) ? undefined : installedPackageOf(from);
   return resolverOf(from, installed ?? root)(specifier);
+}
+
+/** The file with a transaction that an imported package has beyond those that were searched. */
+export function findUnsearchedFileOf(specifier: string, from: string, root: string): string | undefined {
+  const target = resolveSpecifier(specifier, from, root);
+  const request = splitSpecifier(specifier);
+  if (target.kind !== 'package' || target.unread || !request || isClientPackage(target.name)) {
+    return undefined;
+  }
+  const scope = scopeOf(from, root);
+  const folder = installedFolderOf(request.name, scope.folder);
+  if (folder === undefined || !mayWrapClient(folder)) return undefined;
+  const entry = findFirst(builtPathsOf(folder, request.subpath, scope), findByPath);
+  return entry === undefined ? undefined : findUnsearchedTransaction(entry);
 }

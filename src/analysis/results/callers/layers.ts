@@ -19,7 +19,7 @@ import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
 import type { PublisherCallee, Publishers } from './publishers.js';
 import { hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.js';
 
-const layersOf = oncePer((publishers: Publishers) =>
+export const layersOf = oncePer((publishers: Publishers) =>
   oncePer((module: IrModule): CallerLayer => {
     const uses = usesAmong(module.functions, importedAccess(publishers.scope)(module).calls);
     return new CallerLayer(module, uses, publishers.importsOf(module.file), publishers);
@@ -178,10 +178,15 @@ export class CallerLayer {
     const [callee, namesake] = this.calleesOf(use);
     if (!callee || namesake || visited.has(callee.fn)) return undefined;
 
+    const { module } = callee;
+    const isNear =
+      module === this.module || this.publishers.importsOf(this.module.file).includes(module.file);
+    return isNear ? this.publisherOf(callee, visited) : undefined;
+  }
+
+  /** The publisher's function that a function is, or to which it is known to lead. */
+  publisherOf(callee: PublisherCallee, visited = new Set<IrFunction>()): IrFunction | undefined {
     const { module, fn } = callee;
-    if (module !== this.module && !this.publishers.importsOf(this.module.file).includes(module.file)) {
-      return undefined;
-    }
     if (this.publishers.has(module.file)) {
       return fn.kind !== 'constructor' && this.publishers.hasTransaction(callee) ? fn : undefined;
     }

@@ -15,6 +15,7 @@ import { scanFile } from '../../project/file-scan.js';
 import { readSource } from '../../project/file-system.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
 import { loadModule } from '../../project/parse.js';
+import { partlySearchedImportersOf } from '../../selection/injection/search-limit.js';
 import type { Project } from '../../selection/project.js';
 import { rollsBack } from '../../selection/relevance.js';
 import { dependenciesOf, isTransactionFile } from '../../selection/transaction-files.js';
@@ -281,14 +282,17 @@ const isGlobal = (value: Value | undefined): boolean =>
 const hasOnlyGlobalProducers = ({ operations }: Run): boolean =>
   [...operations.values()].every(({ producer }) => isGlobal(producer));
 
+/** Whether a module has only inferred its client, and an importer may pass it its producer. */
+export const mayBePassedProducer = (run: Run): boolean =>
+  run.assumptions.size > 0 && !hasOnlyGlobalProducers(run);
+
 /**
  * Whether to run a module again with the values that its importers pass: if it has reached no transaction, or
  * has only inferred its client, is cheap to run again and may be passed its producer. Otherwise the first run
  * is better, because it holds for all callers.
  */
 const needsWiring = (run: Run): boolean =>
-  !hasTransaction(run) ||
-  (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE && !hasOnlyGlobalProducers(run));
+  !hasTransaction(run) || (mayBePassedProducer(run) && run.budget.spent < MAX_STEPS_TO_REFINE);
 
 /** Runs the checks on a module, with what is known of its dependencies. */
 export function runWithContracts(module: IrModule, environment: Environment, extraCheck?: Check): Run {
@@ -327,6 +331,9 @@ export function runInProject(module: IrModule, text: string, given: Environment)
   if (wiringFiles.length === 0) return first;
   const wired = runWithContracts(module, { ...environment, wiringFiles });
   wired.budget.spent += first.budget.spent;
+  if (wired.handovers.isCut) {
+    for (const file of wiringFiles) partlySearchedImportersOf(module.file, environment.root).add(file);
+  }
   const isWorse = wired.limits.length > 0 || !hasIdentifiedTransaction(wired);
   return hasTransaction(first) && isWorse ? first : wired;
 }

@@ -21,7 +21,8 @@ function searchIn(file: string, search: Environment['search'], scope: ProjectSco
   return run;
 }
 
-const handoversIn = perScope((scope) =>
+/** What a file injects into others; undefined if it cannot be analysed. */
+export const handoversIn = perScope((scope) =>
   onceByKey((file: string) => searchIn(file, 'dependencies', scope)?.handovers),
 );
 

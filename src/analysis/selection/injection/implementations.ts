@@ -16,8 +16,8 @@ export interface Implementation {
   readonly name: string;
 }
 
-/** The implementation of each exported type of a file that has one, by the type's name. */
-export const implementationsIn = perProject((typeFile, root): ReadonlyMap<string, Implementation> => {
+/** @param limit - The most implementations of a type among which one is chosen. */
+function chooseImplementations(typeFile: string, root: string, limit: number): Map<string, Implementation> {
   const types = isInstalledDeclaration(typeFile) ? [] : scanFile(typeFile).exportedTypes;
   const classes = (types.length > 0 ? [typeFile, ...importersOf(typeFile, root)] : []).flatMap((file) =>
     scanFile(file).derivedClasses.map((derived) => ({ ...derived, file })),
@@ -49,11 +49,23 @@ export const implementationsIn = perProject((typeFile, root): ReadonlyMap<string
   for (const type of types) {
     let candidates = classes.filter(({ bases }) => bases.includes(type));
     for (const isPreferred of preferences) {
-      const needsChoice = candidates.length > 1 && candidates.length <= MAX_IMPLEMENTATIONS;
+      const needsChoice = candidates.length > 1 && candidates.length <= limit;
       if (needsChoice && candidates.some(isPreferred)) candidates = candidates.filter(isPreferred);
     }
     const [only, another] = candidates;
     if (only && !another) implementations.set(type, { file: only.file, name: only.name });
   }
   return implementations;
-});
+}
+
+/** The implementation of each exported type of a file that has one, by the type's name. */
+export const implementationsIn = perProject((typeFile, root): ReadonlyMap<string, Implementation> =>
+  chooseImplementations(typeFile, root, MAX_IMPLEMENTATIONS),
+);
+
+/** The files of the implementations that are not chosen only because their types have too many. */
+export const unchosenImplementationsIn = perProject((typeFile, root): readonly string[] =>
+  [...chooseImplementations(typeFile, root, Infinity)].flatMap(([type, { file }]) =>
+    implementationsIn(typeFile, root).has(type) ? [] : file,
+  ),
+);

@@ -56,3 +56,6 @@ export const isBeyondSearchLimit = (file: string, root: string): boolean =>
 
 /** The files that the limit has kept out of the search for a file's dependencies. `check` notes them. */
 export const unsearchedImportersOf = perProject(() => new Set<string>());
+
+/** The files that were searched for a file's dependencies, but not to their end. */
+export const partlySearchedImportersOf = perProject(() => new Set<string>());

@@ -4,7 +4,7 @@
  */
 import { looksLikeLogLevel } from '../../name-guesses/logging.js';
 import { lazy, onceByKey, oncePer } from '../../../support/memoize.js';
-import type { IrModule } from '../../ir/instructions.js';
+import type { IrModule, Location } from '../../ir/instructions.js';
 import { readSource } from '../../project/file-system.js';
 import { importersOf } from '../../project/package-index.js';
 import { loadModule } from '../../project/parse.js';
@@ -22,11 +22,21 @@ import { injectableNames } from './recipients.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from '../relevance.js';
 import { dependenciesOf, reachesTransactionFile } from '../transaction-files.js';
 import type { ProjectScope, Subject } from '../scope.js';
-import { isBeyondSearchLimit, unsearchedImportersOf } from './search-limit.js';
+import { isBeyondSearchLimit, partlySearchedImportersOf, unsearchedImportersOf } from './search-limit.js';
 import { surroundingsOf, withImporters } from './surroundings.js';
 import { importsOnlyTypes } from '../types/type-imports.js';
 
 const OPERATIONS = [...SEND_METHODS, ...TRANSACTION_METHODS];
+
+/** A call that passes dependencies to a function of another file. */
+export interface Injection {
+  readonly callee: Location;
+  readonly call: Location;
+  /** What it passes. See `dependencyKeysOf`. */
+  readonly keys: readonly string[];
+  /** Whether the run has checked the callee with these arguments. */
+  readonly isEntry: boolean;
+}
 
 /** The dependencies that a file injects into other files. */
 export interface Handovers {
@@ -37,6 +47,9 @@ export interface Handovers {
   readonly recipients: ReadonlyMap<string, ReadonlySet<string>>;
   /** The names under which dependencies are attached to a framework or registered in a container. */
   readonly decorations: readonly string[];
+  readonly injections: readonly Injection[];
+  /** Whether a limit has stopped the search, so that the file may inject more. */
+  readonly isCut: boolean;
 }
 
 /**
@@ -167,7 +180,8 @@ export function selectWiring(
       unsearchedImportersOf(file, root).add(other);
       return false;
     }
-    const { recipients, decorations = [] } = handoversOf(other) ?? {};
+    const { recipients, decorations = [], isCut } = handoversOf(other) ?? {};
+    if (isCut) partlySearchedImportersOf(file, root).add(other);
     const names = decorations.filter((name) => mentions(code, name));
     // Several importers may lead to the same injections. Keep only those that add a new one.
     const added = [...(recipients?.get(file) ?? []), ...names].filter((injection) => !seen.has(injection));

@@ -1,6 +1,9 @@
-/* Tells what the limits on importers and on the instances of a function have left unchecked. */
+/* Words the notes on what a limit has left out of the analysis of a file. */
 import { MAX_ACTIVATIONS, MAX_ANALYSED_IMPORTERS } from '../../../analysis/coverage-limits.js';
+import type { Omission } from '../../../analysis/result.js';
+import { lineKeyOf } from '../../../analysis/results/line-key.js';
 import type { Cause } from '../../../analysis/results/notes/unchecked-causes.js';
+import type { CallerNote, CheckedFiles } from './unchecked-callers.js';
 
 export const OMISSIONS = {
   importers: {
@@ -11,4 +14,32 @@ export const OMISSIONS = {
     reason: 'step-limit',
     message: `This function is registered with different handlers, and only the first ${MAX_ACTIVATIONS} are checked. Check that the others do not overlap on one producer, and that they recover after a failure.`,
   },
+  'second-calls': {
+    reason: 'step-limit',
+    message:
+      'The next call of this function is checked after only some of its failures, because they leave too many different states. Check that each failure leads to a new producer or an exit.',
+  },
+  'error-handlers': {
+    reason: 'step-limit',
+    message:
+      'It is not checked which error handlers get the errors of this handler, because the code that sets up its server was read only in part. Check that each failure leads to a new producer or an exit, or do that in the function that publishes.',
+  },
 } as const satisfies Record<string, Cause>;
+
+function causeOf(omission: Omission, files: CheckedFiles): Cause {
+  if (!('call' in omission)) return OMISSIONS[omission.limit];
+  const call = files.spell(omission.call);
+  const message =
+    omission.limit === 'client'
+      ? `This function is not checked with what ${call} passes to it, because its file takes too many steps. The rules that need the exact client are off here. Give the producer the client's type, in TypeScript or JSDoc.`
+      : `This function is checked with the publishers of only some of its callers, and not with those at ${call}. Declare the class of each publisher that it gets, in TypeScript or JSDoc.`;
+  return { reason: 'step-limit', message };
+}
+
+/** One note for each place and limit. */
+export function omissionNotes(omissions: readonly Omission[], files: CheckedFiles): CallerNote[] {
+  const groups = Map.groupBy(omissions, ({ at, limit }) => `${lineKeyOf(at)} ${limit}`);
+  return [...groups.values()].flatMap(([first]) =>
+    first ? { at: first.at, cause: causeOf(first, files) } : [],
+  );
+}

@@ -1,6 +1,6 @@
 /* Words the notes on callers that can do harm, and were not fully checked. */
 import type { FileLine } from '../../../analysis/explanation.js';
-import type { Concern, UncheckedCall } from '../../../analysis/result.js';
+import type { Concern, UncheckedCall, UnreachedCall } from '../../../analysis/result.js';
 import { lineKeyOf } from '../../../analysis/results/line-key.js';
 import { appendTo } from '../../../support/multimap.js';
 import type { Cause } from '../../../analysis/results/notes/unchecked-causes.js';
@@ -91,4 +91,23 @@ export const untracedCallNotes = (
       ? CHECKS[concern]
       : "Import the function, or declare the receiver's class in TypeScript or JSDoc.";
     return { at, cause: { reason: 'unfollowed-call', message: `${problem} ${help}` } };
+  });
+
+/** Each text completes "The call is not checked, because". */
+const TRACING_LIMITS: Readonly<Record<UnreachedCall['limit'], string>> = {
+  'import-distance': 'the publisher is too many imports away',
+  implementations: "the publisher's interface or base class has too many implementations",
+  'injection-distance': 'the publisher would be injected through too many files',
+  'injection-search': 'a file that may inject the publisher was read only in part',
+};
+
+export const unreachedCallNotes = (calls: readonly UnreachedCall[], files: CheckedFiles): CallerNote[] =>
+  groupsOf(calls, files).map(({ first: { callee, concern, limit }, at, places }) => {
+    const claim = `may lead to the transaction of \`${callee.name}()\` at ${files.spell(callee.at)}`;
+    const problem =
+      places.length === 1
+        ? `This call ${claim}. It is not checked, because ${TRACING_LIMITS[limit]}.`
+        : `${places.length} calls ${claim}: ${listed(places)}. They are not checked, because ${TRACING_LIMITS[limit]}.`;
+    const help = `${CHECKS[concern]} To have that checked, import the publisher's class there, and annotate the receiver with it.`;
+    return { at, cause: { reason: 'step-limit', message: `${problem} ${help}` } };
   });

@@ -1,8 +1,8 @@
 /* Names the transactions that a run could not check. */
 import type { FileLine } from '../../../analysis/explanation.js';
-import { analysisOf, concernOfUntraced, examinedFileOf } from '../../../analysis/index.js';
+import { analysisOf, concernOfUntraced, examinedFileOf, unreachedCallsOf } from '../../../analysis/index.js';
 import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
-import type { Begin, Footprint } from '../../../analysis/result.js';
+import type { Begin, Footprint, Omission } from '../../../analysis/result.js';
 import { summaryOf, type FileSummary } from '../../../analysis/results/notes/importers.js';
 import {
   COMPONENT,
@@ -27,11 +27,12 @@ import { isComponent } from '../../component-file.js';
 import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../../source-file.js';
 import {
   stepLimitNotes,
+  unreachedCallNotes,
   untracedCallNotes,
   type CallerNote,
   type CheckedFiles,
 } from './unchecked-callers.js';
-import { OMISSIONS } from './omissions.js';
+import { omissionNotes } from './omissions.js';
 import { decoratorNotes } from './unchecked-decorators.js';
 import { silentPackageNotes } from './unchecked-packages.js';
 import { searchedFileOf, type RunFile } from '../run-file.js';
@@ -51,7 +52,7 @@ const isLinkedTo = ({ file, root }: RunFile, target: string): boolean =>
 export class UncheckedNotes {
   readonly #untraced: UncheckedTransaction[] = [];
   readonly #decorators: Note[] = [];
-  readonly #omissions: CallerNote[] = [];
+  readonly #omissions: Omission[] = [];
   /** The files whose imports are followed: those of a Kafka project with the setting `crossFile`. */
   readonly #importers: RunFile[] = [];
   /** Every file of the run, by its real path. */
@@ -75,9 +76,7 @@ export class UncheckedNotes {
     if (crossFile && isKafkaProject && !isComponent(name)) this.#importers.push(place);
     this.#places.set(file, place);
     if (analysis) this.#decorators.push(...decoratorNotes(place, linted.sourceCode, analysis));
-    for (const { at, limit } of analysis?.omissions ?? []) {
-      this.#omissions.push({ at, cause: OMISSIONS[limit] });
-    }
+    if (analysis) this.#omissions.push(...analysis.omissions());
 
     const parsed =
       linted ?? (mayHaveUntracedBegin(text, isKafkaProject) ? parseSourceFile(source) : undefined);
@@ -160,8 +159,12 @@ export class UncheckedNotes {
       );
       notes.push(...unresolvedImportNotes(withoutNote, begins));
       notes.push(...this.#untracedCallNotes(begins, followed, hasNoNote));
+      const unreached = this.#importers
+        .filter(({ name }) => hasNoNote(name))
+        .flatMap(({ source }) => unreachedCallsOf(followed, contextOf(source)));
+      notes.push(...this.#callerNotes(unreachedCallNotes(unreached, this.#checked)));
     }
-    notes.push(...this.#callerNotes(this.#omissions));
+    notes.push(...this.#callerNotes(omissionNotes(this.#omissions, this.#checked)));
     notes.push(...this.#decorators, ...unsearchedImporterNotes(this.#importers));
     // With the setting `crossFile` off, a file has no root, and its package is not searched.
     const transacting = begins.map(({ entry }) => entry.file).filter((file) => this.files.get(file)?.root);

@@ -11,7 +11,7 @@ import {
 } from '../../../analysis/project/installed/installed-wrappers.js';
 import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
 import { isOwnPath } from '../../../analysis/project/resolution/packages.js';
-import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
+import { findUnsearchedFileOf, resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
 import type { Footprint } from '../../../analysis/result.js';
 import { findWrapper } from '../../../analysis/kafka/wrappers.js';
 import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
@@ -57,6 +57,8 @@ export function unreadableWrapperNotes(
       const mayHideTransaction = target.unread.obstacle === 'archived' || hasTransactions(target.unread.file);
       return mayHideTransaction ? target.unread : undefined;
     }
+    const unsearched = findUnsearchedFileOf(specifier, file, root);
+    if (unsearched !== undefined) return { file: unsearched, obstacle: 'too-deep' };
     if (target.kind !== 'file' || isOwnPath(target.file, root) || searched.has(target.file)) return undefined;
     searched.add(target.file);
     const needed = unread.find((other) => installedPackageOf(other.file) === installedPackageOf(target.file));

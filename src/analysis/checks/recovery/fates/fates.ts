@@ -16,7 +16,11 @@ import type { Entry, Exit, Interpreter } from '../../../engine/interpreter.js';
 import { refillsOf } from '../../../engine/collections/queues.js';
 import { ignoredExitCodesOf } from '../../../engine/errors/exit-code.js';
 import { reactionsTo } from '../../../engine/errors/reactions.js';
-import { STOPPED, stoppingCallsOf } from '../../../engine/entry-points/second-call.js';
+import {
+  errorsWithoutSecondCall,
+  STOPPED,
+  stoppingCallsOf,
+} from '../../../engine/entry-points/second-call.js';
 import type { IrFunction } from '../../../ir/instructions.js';
 import type { Observer, OperationEvent } from '../../../kafka/events.js';
 import { isOnProducer } from '../../../kafka/errors/error-relations.js';
@@ -102,7 +106,7 @@ export class Fates {
       this.#readiness,
       this.lifetimes,
       this.unseenEffects.observer,
-      { exit: this.#noteExit },
+      { exit: this.#noteExit, finish: this.#noteUnconfirmedRecoveries },
     ];
     this.observerOfBothCalls = this.#uses.observer;
   }
@@ -111,6 +115,20 @@ export class Fates {
     for (const error of state.errors) {
       if (kind === 'throw') this.#thrownFrom.set(error, entry);
       if (behaviourOf(entry).passesErrorsOn) this.#taskErrors.add(error);
+    }
+  };
+
+  /**
+   * An error whose second call was left out is judged by those of its operation's other errors. If they
+   * recover, nothing is reported, although this one may keep the producer.
+   */
+  readonly #noteUnconfirmedRecoveries = (): void => {
+    for (const [error, at] of errorsWithoutSecondCall(this.interpreter)) {
+      // A failed `connect()` has no transaction to recover from.
+      if (has(error, Status.ClosedOrReplaced) || error.table?.operation === 'init') continue;
+      if (error.origins.some((origin) => this.#recovers(error, origin) !== 'no')) {
+        this.interpreter.coverage.noteOmission('second-calls', at);
+      }
     }
   };
 

@@ -1,0 +1,52 @@
+/* Lists what the limits have left out of a file's analysis, for the notes of `check`. */
+import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.js';
+import { userSite } from '../../checks/queries/report-sites.js';
+import type { Omission } from '../../result.js';
+import { isBeyondSearchLimit } from '../../selection/injection/search-limit.js';
+import { wiringFilesOf, type Injection } from '../../selection/injection/wiring-files.js';
+import { isInProject, type AnalysisScope, type ProjectScope, type Subject } from '../../selection/scope.js';
+import { mayBePassedProducer } from '../runs/contracts.js';
+import type { Run } from '../runs/run-checks.js';
+import { handoversIn } from '../runs/wiring-runs.js';
+
+/** The calls with which other files pass dependencies to a file. */
+const injectionsInto = (subject: Subject, scope: ProjectScope): Injection[] =>
+  wiringFilesOf(subject, scope)
+    .filter((other) => !isBeyondSearchLimit(other, scope.root))
+    .flatMap((other) => handoversIn(scope)(other)?.injections ?? [])
+    .filter(({ callee }) => callee.file === subject.file);
+
+/**
+ * The functions that are checked with some of their dependencies only, as `Job` is if the last call is left
+ * out:
+ *
+ *   new Job({ bus }); new Job({ bus: other }); new Job({ bus, audit });
+ */
+function uncheckedInjections({ handovers }: Run, subject: Subject, scope: ProjectScope): Omission[] {
+  const keysOf = ({ callee, keys }: Injection): string[] => keys.map((key) => `${callee.start} ${key}`);
+  const entries = handovers.injections.filter(({ isEntry, keys }) => isEntry && keys.length > 0);
+  const checked = new Set(entries.flatMap(keysOf));
+  const unchecked = injectionsInto(subject, scope).filter(
+    (injection) =>
+      entries.some(({ callee }) => callee.start === injection.callee.start) &&
+      keysOf(injection).some((key) => !checked.has(key)),
+  );
+  return unchecked.map(({ callee, call }) => ({ at: callee, limit: 'dependencies', call }));
+}
+
+/** The injection that might have identified a client, if the file was too costly to be run again with it. */
+function unusedInjections(run: Run, subject: Subject, scope: ProjectScope): Omission[] {
+  const isInferredHere = [...run.assumptions.keys()].some(({ file }) => file === subject.file);
+  if (!isInferredHere || !mayBePassedProducer(run) || run.budget.spent < MAX_STEPS_TO_REFINE) return [];
+  const [first] = injectionsInto(subject, scope);
+  return first ? [{ at: first.callee, limit: 'client', call: first.call }] : [];
+}
+
+export function omissionsOf(run: Run, subject: Subject, scope: AnalysisScope): Omission[] {
+  const omittedInjections = run.wiringFiles.length > 0 ? uncheckedInjections : unusedInjections;
+  return [
+    ...(run.unjudged ?? []).map(({ site }): Omission => ({ at: userSite(site).at, limit: 'importers' })),
+    ...[...run.coverage.omissions].flatMap(([at, limits]) => Array.from(limits, (limit) => ({ at, limit }))),
+    ...(isInProject(scope) ? omittedInjections(run, subject, scope) : []),
+  ];
+}

@@ -1,0 +1,136 @@
+/*
+ * Finds the calls that a limit of the selection may have hidden, for a note of `check`:
+ *
+ *   // bus.js
+ *   export class Bus { announce(order) { return publish(order); } }
+ *   // orders.js, which gets a `Bus` through four other files
+ *   try { await bus.announce(order); } catch { await bus.announce(order); }
+ *
+ * Only the names connect the two files. So the call must be able to do harm, and the function of its name
+ * must be known to lead to a transaction. For a name such as `create`, the receiver must fit too.
+ */
+import { parse } from 'node:path';
+import { lazy, onceByKey, oncePer } from '../../../support/memoize.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import type { Call, IrModule } from '../../ir/instructions.js';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
+import { LIBRARY_METHODS } from '../../name-guesses/control-flow.js';
+import { readSource } from '../../project/file-system.js';
+import { importersOf } from '../../project/package-index.js';
+import type { UnreachedCall } from '../../result.js';
+import { injectedNamesIn } from '../../selection/injection/injected-names.js';
+import { relatedFilesNear } from '../../selection/names/related-code.js';
+import { hasSpread, Spread } from '../../selection/names/spreading-names.js';
+import { reachOf } from '../../selection/reach.js';
+import type { ProjectScope } from '../../selection/scope.js';
+import { tracingLimitsOf, type TracingLimit } from '../../selection/tracing-limits.js';
+import { hazardOfUntraced } from '../callers/demand.js';
+import { layersOf } from '../callers/layers.js';
+import type { PublisherCallee, Publishers } from '../callers/publishers.js';
+import { locationKey } from '../line-key.js';
+
+const CALLED_NAME = /(?<![\w$])[\w$]+(?=[(<])/g;
+
+/** The last name of a receiver, in the text before a method's name: `bus` in `this.bus?.` or `bus().`. */
+const RECEIVER = /([\w$]+)(?:\([^()]*\))?[!?\s]*\.$/;
+const RECEIVER_CHARACTERS = 120;
+
+/** A call in the text of a file, which need not be parsed unless the call fits a publisher. */
+interface SpelledCall {
+  readonly name: string;
+  readonly offset: number;
+  readonly receiver: string | undefined;
+}
+
+/** The functions of some files and their imports that may run a transaction, by their names. */
+const functionsByName = oncePer((publishers: Publishers) =>
+  oncePer((files: readonly string[]) => {
+    const functions = [...reachableFrom(files, publishers.importsOf)].flatMap(publishers.functionsOf);
+    return Map.groupBy(functions, ({ fn }) => fn.name);
+  }),
+);
+
+const leadsToTransaction = oncePer(
+  (callee: PublisherCallee, publishers: Publishers): boolean =>
+    layersOf(publishers)(callee.module).publisherOf(callee) !== undefined,
+);
+
+const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z][a-z\d]*/g) ?? [];
+
+/**
+ * The names that a module's objects may have, in lower case. They share a line with the name of the module or
+ * of one of its classes, there or in an importer: `events` in `events: Bus` or `this.events = new Bus()`.
+ */
+const receiverNamesOf = oncePer(({ file, functions }: IrModule, root: string): ReadonlySet<string> => {
+  const classes = functions.flatMap(({ kind, name }) => (kind === 'constructor' && name ? name : []));
+  const own = [parse(file).name, ...classes].map((name) => wordsOf(name).join(''));
+  const lines = [file, ...importersOf(file, root)].flatMap((other) => readSource(other)?.split('\n') ?? []);
+  const declarations = lines.map(wordsOf).filter((words) => own.some((name) => words.includes(name)));
+  return new Set([...own, ...declarations.flat().filter((word) => word !== 'this')]);
+});
+
+/** Whether a call is spelled like one of a function, and not only with a name that many functions have. */
+function isSpelledLike(
+  { name, receiver }: SpelledCall,
+  { module }: PublisherCallee,
+  scope: ProjectScope,
+): boolean {
+  const isDistinctive = hasSpread(reachOf(module.file, scope).names, name, Spread.Distinctive);
+  if (isDistinctive && !LIBRARY_METHODS.test(name)) return true;
+  return receiver !== undefined && receiverNamesOf(module, scope.root).has(wordsOf(receiver).join(''));
+}
+
+/** The call at a place in the text, if a limit can affect it: an import's function is always traced. */
+function callAt({ name, offset }: SpelledCall, module: IrModule, limit: TracingLimit): Call | undefined {
+  const call = instructionsOf(module.functions, 'call').find(
+    (code) => calleeNameOf(code) === name && code.at.start <= offset && offset < code.at.end,
+  );
+  if (limit === 'import-distance' || limit === 'implementations') return call?.isMethod ? call : undefined;
+  const isOfImport = module.imports.has(call?.path[0] ?? '');
+  return !isOfImport && injectedNamesIn(module).called.has(name) ? call : undefined;
+}
+
+/** @param followed - The locations of the calls that the analysis has followed. */
+export function unreachedCallsIn(
+  file: string,
+  followed: ReadonlySet<string>,
+  publishers: Publishers,
+): UnreachedCall[] {
+  const { scope } = publishers;
+  const functions = functionsByName(publishers)(relatedFilesNear(file, scope.root));
+  const text = functions.size > 0 ? (readSource(file) ?? '') : '';
+  const tracingLimitOf = tracingLimitsOf(file, scope);
+  const limitOn = oncePer((callee: PublisherCallee, name: string) =>
+    leadsToTransaction(callee, publishers) ? tracingLimitOf(name, callee.module.file) : undefined,
+  );
+  const load = lazy(() => publishers.moduleOf(file));
+
+  function unreachedCallOf(spelled: SpelledCall, callee: PublisherCallee): UnreachedCall | undefined {
+    const { name } = spelled;
+    const target = callee.module.file;
+    if (target === file || !isSpelledLike(spelled, callee, scope)) return undefined;
+    const limit = limitOn(callee, name);
+    const module = limit && load();
+    const at = module && callAt(spelled, module, limit)?.at;
+    if (!at || followed.has(locationKey(at))) return undefined;
+    const hazard = hazardOfUntraced({ name, line: at.line, target }, file, publishers);
+    return hazard && { at, concern: hazard.kind, callee: { name, at: callee.fn.at }, limit };
+  }
+
+  // `publish()` and `this.publish()` are the file's own function, unless it also gets a value of that name.
+  const isValue = onceByKey((name: string) =>
+    text
+      .split(name)
+      .slice(1)
+      .some((after) => /^[^\w$(<]/.test(after)),
+  );
+
+  return [...text.matchAll(CALLED_NAME)].flatMap(({ 0: name, index: offset }) => {
+    const callees = functions.get(name);
+    if (!callees) return [];
+    const receiver = RECEIVER.exec(text.slice(Math.max(0, offset - RECEIVER_CHARACTERS), offset))?.[1];
+    if ((receiver === 'this' || text[offset - 1] !== '.') && !isValue(name)) return [];
+    const calls = callees.values().map((callee) => unreachedCallOf({ name, offset, receiver }, callee));
+    return calls.find((call) => call !== undefined) ?? [];
+  });
+}
