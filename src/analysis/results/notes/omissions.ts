@@ -5,7 +5,7 @@ import type { Omission } from '../../result.js';
 import { isBeyondSearchLimit } from '../../selection/injection/search-limit.js';
 import { wiringFilesOf, type Injection } from '../../selection/injection/wiring-files.js';
 import { isInProject, type AnalysisScope, type ProjectScope, type Subject } from '../../selection/scope.js';
-import { mayBePassedProducer } from '../runs/contracts.js';
+import { mayBePassedProducer, savedFootprintOf } from '../runs/contracts.js';
 import type { Run } from '../runs/run-checks.js';
 import { handoversIn } from '../runs/wiring-runs.js';
 
@@ -38,7 +38,11 @@ function uncheckedInjections({ handovers }: Run, subject: Subject, scope: Projec
 function unusedInjections(run: Run, subject: Subject, scope: ProjectScope): Omission[] {
   const isInferredHere = [...run.assumptions.keys()].some(({ file }) => file === subject.file);
   if (!isInferredHere || !mayBePassedProducer(run) || run.budget.spent < MAX_STEPS_TO_REFINE) return [];
-  const [first] = injectionsInto(subject, scope);
+  // After `new Pump(producer).start()`, the importer's own run checks the transaction with the exact client.
+  const isCheckedByCaller = ({ call }: Injection): boolean =>
+    savedFootprintOf(call.file, scope)?.begins.some(({ at }) => at.file === subject.file) === true;
+  const injections = injectionsInto(subject, scope);
+  const [first] = injections.some(isCheckedByCaller) ? [] : injections;
   return first ? [{ at: first.callee, limit: 'client', call: first.call }] : [];
 }
 

@@ -370,8 +370,8 @@ describe('a handler whose failures leave many states', () => {
   });
 });
 
-it('has a note on a costly file that is not run again with its injected producer', async () => {
-  const withParts = (depth: number): Files => ({
+describe('a costly file that is not run again with its injected producer', () => {
+  const withParts = (depth: number, use = ''): Files => ({
     'kafka.js': `export const createBus = (producer) => async (messages) => {
         try { ${TRANSACT} } catch (error) {
           if (error.name === 'KafkaJSTimeout1') console.warn('slow');
@@ -381,15 +381,23 @@ it('has a note on a costly file that is not run again with its injected producer
       ${costlyParts(depth)} new Part0(process.env);`,
     'main.js': `${CLIENT} import { createBus } from './kafka.js';
       const producer = kafka.producer(${SETTINGS}); await producer.connect();
-      export const publish = createBus(producer);`,
+      export const publish = createBus(producer); ${use}`,
   });
 
-  expect(await outcomeOf(withParts(1))).toEqual(reported('kafka.js:3 no-dead-error-check'));
-  expect(await outcomeOf(withParts(5))).toEqual(
-    noted(
-      "kafka.js:1 step-limit: This function is not checked with what main.js:3 passes to it, because its file takes too many steps. The rules that need the exact client are off here. Give the producer the client's type, in TypeScript or JSDoc.",
-    ),
-  );
+  it('has a note', async () => {
+    expect(await outcomeOf(withParts(1))).toEqual(reported('kafka.js:3 no-dead-error-check'));
+    expect(await outcomeOf(withParts(5))).toEqual(
+      noted(
+        "kafka.js:1 step-limit: This function is not checked with what main.js:3 passes to it, because its file takes too many steps. The rules that need the exact client are off here. Give the producer the client's type, in TypeScript or JSDoc.",
+      ),
+    );
+  });
+
+  it('has no note if its importer runs the transaction, and so has the report', async () => {
+    expect(await outcomeOf(withParts(5, "await publish([{ value: 'a' }]);"))).toEqual(
+      reported('main.js:3 no-dead-error-check'),
+    );
+  });
 });
 
 describe.each([
