@@ -85,8 +85,8 @@ export const MAX_FILES_FOR_ANY_DISTANCE = 300;
 /**
  * An import without Kafka whose top level is longer holds schemas or the like. In a large package, its values
  * stay unknown unless a transaction or an error depends on them.
- * Notice: none. The file is executed after all for a client's settings, a worker's concurrency, or a function
- * that gets a publisher. Its other values are unknown before the begin, as those from the environment are.
+ * Notice: a `step-limit` note, if it has a client's settings, a worker's concurrency, or a function that gets
+ * a publisher.
  */
 export const MAX_TOP_LEVEL_INSTRUCTIONS = 3_000;
 
@@ -172,7 +172,7 @@ export const MAX_SEARCHED_PARTS = 200;
 /**
  * The most sets of dependencies with which one function becomes an entry point. Each costs a run of the
  * function, and further ones are usually alike.
- * Notice: a `step-limit` note, if a further set has another publisher that the function may use.
+ * Notice: a `step-limit` note, if a further set has a publisher in another argument or field.
  */
 export const MAX_DEPENDENCY_SETS = 2;
 
@@ -196,7 +196,7 @@ export const MAX_ACTIVATIONS = 3;
 /**
  * The most states from which one entry point runs again with its old producer. As many more may have a new
  * one. Each costs a run, and a reuse that only a further state shows is missed.
- * Notice: a `step-limit` note. For a call that may never happen, only if a recovery is then assumed.
+ * Notice: a `step-limit` note, if such a state keeps its producer and is assumed to recover as the others do.
  */
 export const MAX_SECOND_CALLS = 6;
 

@@ -2,7 +2,7 @@
 import type { HeapObject } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
 import { isNullish, constantTextOf, type Value } from '../domain/values.js';
-import { forceNeeded } from '../engine/imports.js';
+import { noteLongImport } from '../engine/imports.js';
 import type { Interpreter } from '../engine/interpreter.js';
 import { spreadsOf } from '../engine/objects/object-literals.js';
 import { overrideOf } from '../engine/objects/overrides.js';
@@ -52,7 +52,8 @@ export function settingIn(
   settings: Value,
   [name, ...rest]: readonly string[],
 ): Setting {
-  const address = forceNeeded(interpreter, state, settings);
+  const address = interpreter.force(state, settings);
+  noteLongImport(interpreter, address);
   if (isNullish(address)) return 'absent';
   const object = state.get(address);
   if (object?.kind !== 'record' || name === undefined) return 'unknown';
@@ -67,7 +68,8 @@ export function settingIn(
   }
   if (!field) return mayHaveField(interpreter, state, address, object, name) ? 'unknown' : 'absent';
 
-  const value = forceNeeded(interpreter, state, field);
+  const value = interpreter.force(state, field);
+  noteLongImport(interpreter, value);
   if (rest.length > 0) return settingIn(interpreter, state, value, rest);
 
   // A producer with `{ transactionalId: 'a', ...options }` has an id, but it is not known which.

@@ -7,7 +7,7 @@ import type { Call, Decorator } from '../../ir/instructions.js';
 import { isOlderThan } from '../../project/installed/releases.js';
 import { PREFETCH, type JobQueue } from '../../project/job-queues.js';
 import { find, nodesOf, type Node } from '../../project/references.js';
-import { forceNeeded } from '../imports.js';
+import { noteLongImport } from '../imports.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
 import { asWritten } from '../objects/overrides.js';
 import { supervisorOf } from './workers.js';
@@ -80,10 +80,12 @@ export function concurrencyOfCall(
   if (queue.hasPrefetch) return deliversSeveral(interpreter, call) ? 'prefetch' : undefined;
   const { state, args, site } = call;
   return optionAboveOne(queue, site.at.file, (option) =>
-    args.map((arg) => {
+    args.map((arg, index) => {
       // Bull takes a number in place of the option: `queue.process(10, handler)`.
-      const given = state.get(arg)?.fields.get(option) ?? arg;
-      return constantOf(forceNeeded(interpreter, state, given));
+      const given = interpreter.force(state, state.get(arg)?.fields.get(option) ?? arg);
+      // The first argument is usually the queue's name.
+      if (index > 0) noteLongImport(interpreter, given);
+      return constantOf(given);
     }),
   );
 }

@@ -7,7 +7,10 @@ import type { IrFunction } from '../../ir/instructions.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
 import { fieldsLeadingTo, transactingPartsOf } from './dependencies.js';
 
-/** One key for each position, field and function through which the callee can reach a transaction. */
+/**
+ * One key for each position and field through which the callee can reach a transaction. Which function is
+ * there does not count, so all calls of a wrapper such as `catchAsync(handler)` are alike.
+ */
 export function dependencyKeysOf(
   interpreter: Interpreter,
   callee: IrFunction,
@@ -28,10 +31,7 @@ export function dependencyKeysOf(
       (part) => !isCallersOwn(part) && (parts.holders.get(part)?.some(isMentioned) ?? true),
     );
     const fields = fieldsLeadingTo(used, parts.holders).filter(isMentioned);
-    return [
-      ...used.map((part) => (part.kind === 'closure' ? `${part.fn.at.start} ${part.fn.at.file}` : part.kind)),
-      ...fields.map(({ name }) => name),
-    ];
+    return used.length > 0 ? ['', ...fields.map(({ name }) => name)] : [];
   }
   return args.flatMap((arg, index) => (arg ? keysOf(arg).map((key) => `${index} ${key}`) : []));
 }

@@ -91,17 +91,8 @@ interface Start {
 const isOptional = ({ certainErrors, errors }: Start): boolean =>
   certainErrors.length === 0 && errors.length > 0;
 
-/** The errors whose optional second call a limit has left out, each with the place of its entry point. */
+/** The errors whose second call a limit has left out, each with the place of its entry point. */
 export const errorsWithoutSecondCall = runState(() => new Map<ErrorRecord, Location>());
-
-function noteSkipped(interpreter: Interpreter, entry: Entry, start: Start): void {
-  const at = entry.at ?? interpreter.coverage.current.at;
-  if (isOptional(start)) {
-    for (const error of start.errors) errorsWithoutSecondCall(interpreter).set(error, at);
-  } else {
-    interpreter.coverage.noteOmission('second-calls', at);
-  }
-}
 
 const isReplaced = (error: ErrorRecord): boolean => has(error, Status.Replaced);
 
@@ -218,5 +209,7 @@ export function callAgain(
     interpreter.previous = undefined;
     optionalSteps += isOptional(start) ? stepsLeft - interpreter.stepsLeft - interpreter.reserve : 0;
   }
-  for (const start of remaining) noteSkipped(interpreter, entry, start);
+  for (const error of [...remaining].flatMap(({ errors }) => errors)) {
+    errorsWithoutSecondCall(interpreter).set(error, entry.at ?? interpreter.coverage.current.at);
+  }
 }

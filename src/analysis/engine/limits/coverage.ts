@@ -21,7 +21,9 @@ export type EntryOmission =
   /** Some of the states in which the next call finds it after a failure. */
   | 'second-calls'
   /** Code that may register its error handler, or decide whether that handler gets its errors. */
-  | 'error-handlers';
+  | 'error-handlers'
+  /** An import that it needs, and whose top level is too long. The note is on that file. */
+  | 'long-import';
 
 /** What one entry point, or a module's top level, reaches. */
 export interface Reach {
@@ -48,7 +50,7 @@ export class Coverage {
   readonly scheduled = new Set<IrFunction>();
   /** The entry points that were left out because they have no hazard. */
   readonly harmless = new Set<IrFunction>();
-  /** The entry points that a limit has left something out of. */
+  /** What the limits have left out, by the place of its note. */
   readonly omissions = new Map<Location, Set<EntryOmission>>();
   #current: IrFunction;
 

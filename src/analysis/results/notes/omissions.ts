@@ -1,6 +1,8 @@
 /* Lists what the limits have left out of a file's analysis, for the notes of `check`. */
 import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.js';
 import { userSite } from '../../checks/queries/report-sites.js';
+import { encloses } from '../../domain/sites.js';
+import type { Location } from '../../ir/instructions.js';
 import type { Omission } from '../../result.js';
 import { isBeyondSearchLimit } from '../../selection/injection/search-limit.js';
 import { wiringFilesOf, type Injection } from '../../selection/injection/wiring-files.js';
@@ -46,11 +48,23 @@ function unusedInjections(run: Run, subject: Subject, scope: ProjectScope): Omis
   return first ? [{ at: first.callee, limit: 'client', call: first.call }] : [];
 }
 
+function entryOmissionsOf({ coverage, reports }: Run): Omission[] {
+  const all = [...coverage.omissions].flatMap(([at, limits]) =>
+    Array.from(limits, (limit) => ({ at, limit })),
+  );
+  // A route that is reported although its unplaced error handlers were assumed to run has lost nothing.
+  const isReported = (entry: Location): boolean =>
+    reports.some(
+      ({ kind, site }) => kind === 'defunct-reuse' && site.chain.some(({ at }) => encloses(entry, at)),
+    );
+  return all.filter(({ at, limit }) => limit !== 'error-handlers' || !isReported(at));
+}
+
 export function omissionsOf(run: Run, subject: Subject, scope: AnalysisScope): Omission[] {
   const omittedInjections = run.wiringFiles.length > 0 ? uncheckedInjections : unusedInjections;
   return [
     ...(run.unjudged ?? []).map(({ site }): Omission => ({ at: userSite(site).at, limit: 'importers' })),
-    ...[...run.coverage.omissions].flatMap(([at, limits]) => Array.from(limits, (limit) => ({ at, limit }))),
+    ...entryOmissionsOf(run),
     ...(isInProject(scope) ? omittedInjections(run, subject, scope) : []),
   ];
 }

@@ -62,7 +62,10 @@ const unknownPackage = (specifier: string): Cause => ({
 /** What is wrong with a wrapper's file, and what would make it readable. */
 const OBSTACLES: Readonly<Record<Obstacle, readonly [problem: string, remedy: string]>> = {
   'too-large': [`is too large (over ${MAX_FILE_BYTES / 1e6} MB)`, 'Build the package without bundling'],
-  'too-deep': ['is beyond the files that are searched from its entry', 'Import that file directly'],
+  'too-deep': [
+    'is beyond the files that are searched from its entry',
+    'Import that file directly if the package exports it',
+  ],
   minified: ['is minified', 'Build the package without minifying'],
   es5: ['is compiled to ES5', 'Build the package for ES2016 or later'],
   'inlined-client': [

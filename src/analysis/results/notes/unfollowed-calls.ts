@@ -52,7 +52,7 @@ export const modulePathOf = (path: string): string =>
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
 
 /** A name such as `create`, as opposed to `publishOrder`. */
-const isSingleWord = (name: string): boolean => !/[A-Z]/.test(name);
+export const isSingleWord = (name: string): boolean => !/[A-Z]/.test(name);
 
 /** How much of the text before a method's name is searched for its receiver. */
 const RECEIVER_CHARACTERS = 120;

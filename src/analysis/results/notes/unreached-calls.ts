@@ -7,16 +7,14 @@
  *   try { await bus.announce(order); } catch { await bus.announce(order); }
  *
  * Only the names connect the two files. So the call must be able to do harm, and the function of its name
- * must be known to lead to a transaction. For a name such as `create`, the receiver must fit too.
+ * must be known to lead to a transaction. For a name such as `publish`, the receiver must fit too.
  */
-import { parse } from 'node:path';
 import { lazy, onceByKey, oncePer } from '../../../support/memoize.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import type { Call, IrModule } from '../../ir/instructions.js';
 import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
 import { LIBRARY_METHODS } from '../../name-guesses/control-flow.js';
 import { readSource } from '../../project/file-system.js';
-import { importersOf } from '../../project/package-index.js';
 import type { UnreachedCall } from '../../result.js';
 import { injectedNamesIn } from '../../selection/injection/injected-names.js';
 import { relatedFilesNear } from '../../selection/names/related-code.js';
@@ -28,6 +26,8 @@ import { hazardOfUntraced } from '../callers/demand.js';
 import { layersOf } from '../callers/layers.js';
 import type { PublisherCallee, Publishers } from '../callers/publishers.js';
 import { locationKey } from '../line-key.js';
+import { isReceiverOf } from './receiver-names.js';
+import { isSingleWord } from './unfollowed-calls.js';
 
 const CALLED_NAME = /(?<![\w$])[\w$]+(?=[(<])/g;
 
@@ -55,32 +55,18 @@ const leadsToTransaction = oncePer(
     layersOf(publishers)(callee.module).publisherOf(callee) !== undefined,
 );
 
-const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z][a-z\d]*/g) ?? [];
-
-/**
- * The names that a module's objects may have, in lower case. They share a line with the name of the module or
- * of one of its classes, there or in an importer: `events` in `events: Bus` or `this.events = new Bus()`.
- */
-const receiverNamesOf = oncePer(({ file, functions }: IrModule, root: string): ReadonlySet<string> => {
-  const classes = functions.flatMap(({ kind, name }) => (kind === 'constructor' && name ? name : []));
-  const own = [parse(file).name, ...classes].map((name) => wordsOf(name).join(''));
-  const lines = [file, ...importersOf(file, root)].flatMap((other) => readSource(other)?.split('\n') ?? []);
-  const declarations = lines.map(wordsOf).filter((words) => own.some((name) => words.includes(name)));
-  return new Set([...own, ...declarations.flat().filter((word) => word !== 'this')]);
-});
-
-/** Whether a call is spelled like one of a function, and not only with a name that many functions have. */
-function isSpelledLike(
+/** `announceOrder` identifies a function on any receiver, but `redis.publish()` is no call of a `Bus`. */
+function isIdentifiedByName(
   { name, receiver }: SpelledCall,
-  { module }: PublisherCallee,
+  publisher: string,
   scope: ProjectScope,
 ): boolean {
-  const isDistinctive = hasSpread(reachOf(module.file, scope).names, name, Spread.Distinctive);
-  if (isDistinctive && !LIBRARY_METHODS.test(name)) return true;
-  return receiver !== undefined && receiverNamesOf(module, scope.root).has(wordsOf(receiver).join(''));
+  const isOfOtherObject = receiver !== undefined && receiver !== 'this';
+  if (LIBRARY_METHODS.test(name) || (isOfOtherObject && isSingleWord(name))) return false;
+  return hasSpread(reachOf(publisher, scope).names, name, Spread.Distinctive);
 }
 
-/** The call at a place in the text, if a limit can affect it: an import's function is always traced. */
+/** The call at a place in the text, if the limit applies to it: one of a method, or of an injected value. */
 function callAt({ name, offset }: SpelledCall, module: IrModule, limit: TracingLimit): Call | undefined {
   const call = instructionsOf(module.functions, 'call').find(
     (code) => calleeNameOf(code) === name && code.at.start <= offset && offset < code.at.end,
@@ -106,10 +92,14 @@ export function unreachedCallsIn(
   const load = lazy(() => publishers.moduleOf(file));
 
   function unreachedCallOf(spelled: SpelledCall, callee: PublisherCallee): UnreachedCall | undefined {
-    const { name } = spelled;
+    const { name, receiver } = spelled;
     const target = callee.module.file;
-    if (target === file || !isSpelledLike(spelled, callee, scope)) return undefined;
+    if (target === file) return undefined;
+    const hasReceiver = receiver !== undefined && isReceiverOf(callee.module, receiver, file, scope.root);
+    if (!hasReceiver && !isIdentifiedByName(spelled, target, scope)) return undefined;
     const limit = limitOn(callee, name);
+    // All implementations of a type have the same methods, so there the name alone says nothing.
+    if (limit === 'implementations' && !hasReceiver) return undefined;
     const module = limit && load();
     const at = module && callAt(spelled, module, limit)?.at;
     if (!at || followed.has(locationKey(at))) return undefined;

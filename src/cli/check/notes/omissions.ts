@@ -17,12 +17,17 @@ export const OMISSIONS = {
   'second-calls': {
     reason: 'step-limit',
     message:
-      'The next call of this function is checked after only some of its failures, because they leave too many different states. Check that each failure leads to a new producer or an exit.',
+      'The next call of this function is checked after only some of its failures, because they leave too many different states. Check that none of them leaves a broken producer in use. To have that checked, record all failures in one variable.',
   },
   'error-handlers': {
     reason: 'step-limit',
     message:
-      'It is not checked which error handlers get the errors of this handler, because the code that sets up its server was read only in part. Check that each failure leads to a new producer or an exit, or do that in the function that publishes.',
+      'It is not checked which error handlers get the errors of this handler, because a router that may mount it, or the code that sets up its server, was not read in full. Check that one of them replaces a broken producer or exits, or do that in the function that publishes.',
+  },
+  'long-import': {
+    reason: 'step-limit',
+    message:
+      "A client's settings, a worker's concurrency or a function that gets a publisher come from this file. They are not checked, because its top level is too long. Move them to a shorter file.",
   },
 } as const satisfies Record<string, Cause>;
 

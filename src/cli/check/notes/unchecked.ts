@@ -23,6 +23,7 @@ import { projectRootOf } from '../../../analysis/project/resolution/project-root
 import { exportersOf } from '../../../analysis/project/source-files.js';
 import { mayHaveUntracedBegin } from '../../../analysis/name-guesses/kafka.js';
 import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
+import { relativePath } from '../../../support/relative-path.js';
 import { isComponent } from '../../component-file.js';
 import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../../source-file.js';
 import {
@@ -64,6 +65,8 @@ export class UncheckedNotes {
    */
   readonly unseenWorkLines = new Set<string>();
 
+  constructor(private readonly cwd: string) {}
+
   /** @param linted - The file as it was analysed, if it was. */
   add(source: SourceFile, linted?: ParsedFile): void {
     const { name, text, config } = source;
@@ -94,7 +97,7 @@ export class UncheckedNotes {
   }
 
   #spell({ file, line }: FileLine): string {
-    return `${this.#places.get(file)?.name ?? file}:${line}`;
+    return `${this.#places.get(file)?.name ?? relativePath(file, realPathOf(this.cwd))}:${line}`;
   }
 
   readonly #checked: CheckedFiles = { has: (file) => this.#places.has(file), spell: (at) => this.#spell(at) };

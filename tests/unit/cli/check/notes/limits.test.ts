@@ -72,9 +72,10 @@ const costlyParts = (depth: number): string =>
     ' ',
   ) + ` class Part${depth} { constructor(x) { ${'x.size + 1;'.repeat(100)} } }`;
 
+const MANIFEST = JSON.stringify({ type: 'module', dependencies: { kafkajs: '2', express: '4', bus: '1' } });
+
 async function outcomeOf(files: Files): Promise<Outcome> {
-  const manifest = JSON.stringify({ type: 'module', dependencies: { kafkajs: '2', express: '4', bus: '1' } });
-  const folder = project({ 'package.json': manifest, 'kafka.js': PUBLISHER, ...files });
+  const folder = project({ 'package.json': MANIFEST, 'kafka.js': PUBLISHER, ...files });
   const result = await checked(folder, '--error-on-unchecked');
   const notes = result.notes.map(
     ({ file, line, reason, message }) => `${file}:${line} ${reason}: ${message}`,
@@ -137,18 +138,25 @@ describe('a call that is not traced to its publisher', () => {
     );
   });
 
-  it('has a note if its interface has too many implementations', async () => {
-    const withOthers = (count: number): Files => ({
-      'sink.ts': 'export interface Sink { write(rows: unknown): Promise<void> }',
-      'bus.ts': `import type { Sink } from './sink.js'; ${busWith('write').replace('Bus', 'Bus implements Sink')}`,
-      ...filesOf(count, (n) => [
-        `store${n}.ts`,
-        "import type { Sink } from './sink.js'; export class Store implements Sink { async write() {} }",
-      ]),
-      'caller.ts': `import type { Sink } from './sink.js';
-        export async function run(sink: Sink, rows) { ${retried('sink.write(rows)')} }`,
-    });
+  const withOthers = (count: number): Files => ({
+    'sink.ts': 'export interface Sink { deliver(rows: unknown): Promise<void> }',
+    'bus.ts': `import type { Sink } from './sink.js'; ${busWith('deliver').replace('Bus', 'Bus implements Sink')}`,
+    ...filesOf(count, (n) => [
+      `store${n}.ts`,
+      "import type { Sink } from './sink.js'; export class Store implements Sink { async deliver() {} }",
+    ]),
+    'caller.ts': `import type { Sink } from './sink.js';
+        export async function run(sink: Sink, rows) { ${retried('sink.deliver(rows)')} }`,
+  });
 
+  it('has no note if its receiver is another implementation', async () => {
+    const caller = `import { Store } from './store0.js'; import type { Sink } from './sink.js';
+      export async function run(archive: Store, rows) { ${retried('archive.deliver(rows)')} }`;
+
+    expect(await outcomeOf({ ...withOthers(MAX_IMPLEMENTATIONS), 'caller.ts': caller })).toEqual(CLEAN);
+  });
+
+  it('has a note if its interface has too many implementations', async () => {
     expect(await outcomeOf(withOthers(MAX_IMPLEMENTATIONS - 1))).toEqual(
       reported('caller.ts:2 no-replay-after-commit'),
     );
@@ -156,7 +164,7 @@ describe('a call that is not traced to its publisher', () => {
       noted(
         noteOn(
           'caller.ts:2',
-          'write',
+          'deliver',
           'bus.ts:2',
           "the publisher's interface or base class has too many implementations",
         ),
@@ -164,7 +172,7 @@ describe('a call that is not traced to its publisher', () => {
     );
   });
 
-  const passedOn = (depth: number, method = 'announce', annotation = ''): Files => ({
+  const passedOn = (depth: number, method = 'announceOrder', annotation = ''): Files => ({
     'bus.js': busWith(method),
     'layer0.js': `${annotation} export async function start(sink, rows) { ${retried(`sink.${method}(rows)`)} }`,
     ...filesOf(depth, (n) => [
@@ -183,7 +191,7 @@ describe('a call that is not traced to its publisher', () => {
       noted(
         noteOn(
           'layer0.js:1',
-          'announce',
+          'announceOrder',
           'bus.js:2',
           'the publisher would be injected through too many files',
         ),
@@ -192,9 +200,21 @@ describe('a call that is not traced to its publisher', () => {
   });
 
   it('is reported once its receiver is annotated, as the note advises', async () => {
-    const files = passedOn(MAX_INJECTION_DISTANCE, 'announce', "/** @param {import('./bus.js').Bus} sink */");
+    const files = passedOn(
+      MAX_INJECTION_DISTANCE,
+      'announceOrder',
+      "/** @param {import('./bus.js').Bus} sink */",
+    );
 
     expect(await outcomeOf(files)).toEqual(reported('layer0.js:1 no-replay-after-commit'));
+  });
+
+  it("has no note if it is another client's `publish()`", async () => {
+    const layer = `export async function start({ redis }, rows) { ${retried('redis.publish(rows)')} }`;
+
+    expect(await outcomeOf({ ...passedOn(MAX_INJECTION_DISTANCE, 'publish'), 'layer0.js': layer })).toEqual(
+      CLEAN,
+    );
   });
 
   // knownMiss: nothing but the name `create`, which many libraries have, connects `sink` with `Bus`.
@@ -203,8 +223,8 @@ describe('a call that is not traced to its publisher', () => {
   });
 
   const injectedAfter = (setUp: string, fields = ''): Files => ({
-    'bus.js': busWith('announce'),
-    'caller.js': `export async function start(context, rows) { ${retried('context.sink.announce(rows)')} }`,
+    'bus.js': busWith('announceOrder'),
+    'caller.js': `export async function start(context, rows) { ${retried('context.sink.announceOrder(rows)')} }`,
     'main.js': `import { Bus } from './bus.js'; import { start } from './caller.js';
       export function main(rows) { ${setUp} return start({ ${fields} sink: new Bus() }, rows); }`,
   });
@@ -232,7 +252,7 @@ describe('a call that is not traced to its publisher', () => {
       noted(
         noteOn(
           'caller.js:1',
-          'announce',
+          'announceOrder',
           'bus.js:2',
           'a file that may inject the publisher was read only in part',
         ),
@@ -243,11 +263,11 @@ describe('a call that is not traced to its publisher', () => {
 
 describe('a class that gets different publishers', () => {
   const FILES = {
-    'bus.js': busWith('announce'),
+    'bus.js': busWith('announceOrder'),
     'job.js': `export class Job {
       constructor({ bus, audit }) { this.bus = bus; this.audit = audit; }
-      async run(rows) { await this.bus.announce(rows); }
-      async record(rows) { if (this.audit) { ${retried('this.audit.announce(rows)')} } }
+      async run(rows) { await this.bus.announceOrder(rows); }
+      async record(rows) { if (this.audit) { ${retried('this.audit.announceOrder(rows)')} } }
     }`,
   };
   const creating = (
@@ -285,6 +305,17 @@ describe('a class that gets different publishers', () => {
     expect(await outcomeOf({ ...FILES, 'main.js': creating(PLAIN, PLAIN, PLAIN, last) })).toEqual(CLEAN);
   });
 
+  it('names a caller that is not checked itself by its relative path', async () => {
+    const folder = project({
+      'package.json': MANIFEST,
+      'kafka.js': PUBLISHER,
+      ...FILES,
+      'main.js': creating(PLAIN, PLAIN, AUDITED),
+    });
+
+    expect((await checked(folder, 'job.js')).notes[0]?.message).toContain('those at main.js:4.');
+  });
+
   it('is reported once its publishers are declared, as the note advises', async () => {
     const type = "import('./bus.js').Bus";
     const job = FILES['job.js'].replace(
@@ -298,9 +329,24 @@ describe('a class that gets different publishers', () => {
   });
 });
 
+it('has no note on a wrapper that gets many handlers', async () => {
+  const files = {
+    'kafka.js': SHARED,
+    'catch-async.js':
+      'export const catchAsync = (handler) => (request, response, next) => handler(request).catch(() => process.exit(1));',
+    'handlers.js': `import { publish } from './kafka.js';
+      ${lines(3, (n) => `export async function create${n}({ body }) { await publish(body); }`)}`,
+    'app.js': `import express from 'express'; import { catchAsync } from './catch-async.js';
+      import { create0, create1, create2 } from './handlers.js';
+      const app = express(); ${lines(3, (n) => `app.post('/${n}', catchAsync(create${n}));`)}`,
+  };
+
+  expect(await outcomeOf(files)).toEqual(CLEAN);
+});
+
 describe('a route whose error handler is added too early', () => {
   const NOTE =
-    'caller.js:3 step-limit: It is not checked which error handlers get the errors of this handler, because the code that sets up its server was read only in part. Check that each failure leads to a new producer or an exit, or do that in the function that publishes.';
+    'caller.js:3 step-limit: It is not checked which error handlers get the errors of this handler, because a router that may mount it, or the code that sets up its server, was not read in full. Check that one of them replaces a broken producer or exits, or do that in the function that publishes.';
   const service = (routers: number, setUp = ''): Files => ({
     'kafka.js': SHARED,
     ...filesOf(routers, (n) => [
@@ -330,6 +376,15 @@ describe('a route whose error handler is added too early', () => {
     expect(await outcomeOf(service(MAX_EXECUTED_ROUTERS))).toEqual(noted(NOTE));
   });
 
+  it('has no note if it is reported anyway', async () => {
+    const files = service(MAX_EXECUTED_ROUTERS);
+    const app = files['app.js']?.replace('process.exit(1)', 'response.sendStatus(500)') ?? '';
+
+    expect(await outcomeOf({ ...files, 'app.js': app })).toEqual(
+      reported('caller.js:3 no-defunct-producer-reuse'),
+    );
+  });
+
   it('has a note if its application takes too many steps', async () => {
     expect(await outcomeOf(service(1, `${costlyParts(9)} new Part0(app);`))).toEqual(noted(NOTE));
   });
@@ -337,7 +392,7 @@ describe('a route whose error handler is added too early', () => {
 
 describe('a handler whose failures leave many states', () => {
   const NOTE =
-    'main.js:3 step-limit: The next call of this function is checked after only some of its failures, because they leave too many different states. Check that each failure leads to a new producer or an exit.';
+    'main.js:3 step-limit: The next call of this function is checked after only some of its failures, because they leave too many different states. Check that none of them leaves a broken producer in use. To have that checked, record all failures in one variable.';
   /** The next call replaces the producer if a flag is set, but it does not test the last flag. */
   const service = (count: number, register: (handler: string) => string): Files => ({
     'main.js': `import express from 'express'; ${CLIENT} let producer = kafka.producer(${SETTINGS});
@@ -367,6 +422,17 @@ describe('a handler whose failures leave many states', () => {
   ])('has a note if it %s', async (_, register, belowLimit) => {
     expect(await outcomeOf(service(2, register))).toEqual(belowLimit);
     expect(await outcomeOf(service(MAX_SECOND_CALLS, register))).toEqual(noted(NOTE));
+  });
+
+  it('has no note if each of them has already replaced the producer', async () => {
+    const route =
+      service(2 * MAX_SECOND_CALLS, (handler) => `express().post('/', ${handler});`)['main.js'] ?? '';
+    const replacing = route.replace(
+      'catch {',
+      `catch { producer = kafka.producer(${SETTINGS}); await producer.connect().catch(() => process.exit(1));`,
+    );
+
+    expect(await outcomeOf({ 'main.js': replacing })).toEqual(CLEAN);
   });
 });
 
@@ -404,39 +470,55 @@ describe.each([
   ['many calls', 0],
   ['many instructions, in a large package', MAX_SMALL_FILES],
 ])('an import whose top level has %s', (_, others) => {
-  const withLongFile = (code: string, files: Files): Files => ({
+  const NOTE =
+    "long.js:1 step-limit: A client's settings, a worker's concurrency or a function that gets a publisher come from this file. They are not checked, because its top level is too long. Move them to a shorter file.";
+  const withSchemas = (count: number, code: string, files: Files): Files => ({
     ...padding(others),
-    'long.js': `${lines(1_500, (n) => `export const a${n} = field(${n});`)}\n${code}`,
+    'long.js': `${lines(count, (n) => `export const a${n} = field(${n});`)}\n${code}`,
     'index.js': "export * from './long.js';",
     ...files,
   });
+  const callerOf = (file: string): Files => ({
+    'caller.js': `import { publish } from './kafka.js'; import { twice } from './${file}';
+      export const run = (rows) => twice(() => publish(rows));`,
+  });
+  const TWICE = `export async function twice(task) { ${retried('task()')} }`;
 
-  it.each(['long.js', 'index.js'])('is executed for a function in %s that gets a publisher', async (file) => {
-    const files = withLongFile(`export async function twice(task) { ${retried('task()')} }`, {
-      'caller.js': `import { publish } from './kafka.js'; import { twice } from './${file}';
-        export const run = (rows) => twice(() => publish(rows));`,
-    });
-
-    expect(await outcomeOf(files)).toEqual(reported('caller.js:2 no-replay-after-commit'));
+  it.each<[string, string, Files, string]>([
+    ['a function that gets a publisher', TWICE, callerOf('long.js'), 'caller.js:2 no-replay-after-commit'],
+    [
+      'such a function that is exported again',
+      TWICE,
+      callerOf('index.js'),
+      'caller.js:2 no-replay-after-commit',
+    ],
+    [
+      "a producer's settings",
+      `export const settings = ${SETTINGS.replace('true', 'false')};`,
+      { 'kafka.js': `import { settings } from './long.js'; ${publisherWith('settings')}` },
+      'kafka.js:3 valid-transactional-producer',
+    ],
+    [
+      "a worker's concurrency",
+      'export const WORKERS = 5;',
+      {
+        'kafka.js': `${CLIENT} const producer = kafka.producer(${SETTINGS}); await producer.connect();
+          export async function publish(messages) { try { ${TRANSACT} } catch { process.exit(1); } }`,
+        'caller.js': `import { Worker } from 'bullmq'; import { publish } from './kafka.js'; import { WORKERS } from './long.js';
+          new Worker('orders', (job) => publish(job.data), { concurrency: WORKERS });`,
+      },
+      'caller.js:2 no-concurrent-transactions',
+    ],
+  ])('has a note if it has %s', async (_, code, files, report) => {
+    expect(await outcomeOf(withSchemas(1, code, files))).toEqual(reported(report));
+    expect(await outcomeOf(withSchemas(1_500, code, files))).toEqual(noted(NOTE));
   });
 
-  it("is executed for a producer's settings", async () => {
-    const files = withLongFile(`export const settings = ${SETTINGS.replace('true', 'false')};`, {
-      'kafka.js': `import { settings } from './long.js'; ${publisherWith('settings')}`,
-    });
+  it('has no note if only its schemas are used', async () => {
+    const caller = `import { publish } from './kafka.js'; import { a0 } from './long.js';
+      export const run = (rows) => publish(a0.parse(rows)).catch(() => process.exit(1));`;
 
-    expect(await outcomeOf(files)).toEqual(reported('kafka.js:3 valid-transactional-producer'));
-  });
-
-  it("is executed for a worker's concurrency", async () => {
-    const files = withLongFile('export const WORKERS = 5;', {
-      'kafka.js': `${CLIENT} const producer = kafka.producer(${SETTINGS}); await producer.connect();
-        export async function publish(messages) { try { ${TRANSACT} } catch { process.exit(1); } }`,
-      'caller.js': `import { Worker } from 'bullmq'; import { publish } from './kafka.js'; import { WORKERS } from './long.js';
-        new Worker('orders', (job) => publish(job.data), { concurrency: WORKERS });`,
-    });
-
-    expect(await outcomeOf(files)).toEqual(reported('caller.js:2 no-concurrent-transactions'));
+    expect(await outcomeOf(withSchemas(1_500, '', { 'caller.js': caller }))).toEqual(CLEAN);
   });
 });
 
@@ -457,7 +539,7 @@ describe.each([
     expect(await outcomeOf(installed(limit - 2))).toEqual(reported('caller.js:2 no-replay-after-commit'));
     expect(await outcomeOf(installed(limit - 1))).toEqual(
       noted(
-        "caller.js:1 unreadable-package: Transactions through 'bus' are not checked, because bus/last.js is beyond the files that are searched from its entry. Import that file directly, or describe it in the setting `modules`.",
+        "caller.js:1 unreadable-package: Transactions through 'bus' are not checked, because bus/last.js is beyond the files that are searched from its entry. Import that file directly if the package exports it, or describe it in the setting `modules`.",
       ),
     );
   });
