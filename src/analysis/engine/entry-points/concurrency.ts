@@ -80,11 +80,10 @@ export function concurrencyOfCall(
   if (queue.hasPrefetch) return deliversSeveral(interpreter, call) ? 'prefetch' : undefined;
   const { state, args, site } = call;
   return optionAboveOne(queue, site.at.file, (option) =>
-    args.map((arg, index) => {
+    args.map((arg) => {
       // Bull takes a number in place of the option: `queue.process(10, handler)`.
       const given = interpreter.force(state, state.get(arg)?.fields.get(option) ?? arg);
-      // The first argument is usually the queue's name.
-      if (index > 0) noteLongImport(interpreter, given);
+      noteLongImport(interpreter, given);
       return constantOf(given);
     }),
   );

@@ -7,6 +7,9 @@ import type { IrFunction } from '../../ir/instructions.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
 import { fieldsLeadingTo, transactingPartsOf } from './dependencies.js';
 
+/** The key of an argument itself, beside those of its fields. */
+const WHOLE_ARGUMENT = '';
+
 /**
  * One key for each position and field through which the callee can reach a transaction. Which function is
  * there does not count, so all calls of a wrapper such as `catchAsync(handler)` are alike.
@@ -31,7 +34,7 @@ export function dependencyKeysOf(
       (part) => !isCallersOwn(part) && (parts.holders.get(part)?.some(isMentioned) ?? true),
     );
     const fields = fieldsLeadingTo(used, parts.holders).filter(isMentioned);
-    return used.length > 0 ? ['', ...fields.map(({ name }) => name)] : [];
+    return used.length > 0 ? [WHOLE_ARGUMENT, ...fields.map(({ name }) => name)] : [];
   }
   return args.flatMap((arg, index) => (arg ? keysOf(arg).map((key) => `${index} ${key}`) : []));
 }

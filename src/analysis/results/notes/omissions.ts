@@ -52,7 +52,8 @@ function entryOmissionsOf({ coverage, reports }: Run): Omission[] {
   const all = [...coverage.omissions].flatMap(([at, limits]) =>
     Array.from(limits, (limit) => ({ at, limit })),
   );
-  // A route that is reported although its unplaced error handlers were assumed to run has lost nothing.
+  // An error handler whose place is unknown is assumed to run. If the route is reported even so, that
+  // assumption has hidden nothing.
   const isReported = (entry: Location): boolean =>
     reports.some(
       ({ kind, site }) => kind === 'defunct-reuse' && site.chain.some(({ at }) => encloses(entry, at)),

@@ -15,7 +15,6 @@ import { scanFile } from '../../project/file-scan.js';
 import { readSource } from '../../project/file-system.js';
 import { isOwnPath } from '../../project/resolution/packages.js';
 import { loadModule } from '../../project/parse.js';
-import { partlySearchedImportersOf } from '../../selection/injection/search-limit.js';
 import type { Project } from '../../selection/project.js';
 import { rollsBack } from '../../selection/relevance.js';
 import { dependenciesOf, isTransactionFile } from '../../selection/transaction-files.js';
@@ -331,9 +330,6 @@ export function runInProject(module: IrModule, text: string, given: Environment)
   if (wiringFiles.length === 0) return first;
   const wired = runWithContracts(module, { ...environment, wiringFiles });
   wired.budget.spent += first.budget.spent;
-  if (wired.handovers.isCut) {
-    for (const file of wiringFiles) partlySearchedImportersOf(module.file, environment.root).add(file);
-  }
   const isWorse = wired.limits.length > 0 || !hasIdentifiedTransaction(wired);
   return hasTransaction(first) && isWorse ? first : wired;
 }

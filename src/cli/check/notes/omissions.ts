@@ -22,12 +22,12 @@ export const OMISSIONS = {
   'error-handlers': {
     reason: 'step-limit',
     message:
-      'It is not checked which error handlers get the errors of this handler, because a router that may mount it, or the code that sets up its server, was not read in full. Check that one of them replaces a broken producer or exits, or do that in the function that publishes.',
+      'It is not checked which error handlers get the errors of this function, because a router that may mount it, or the code that sets up its server, was not read in full. Check that an error handler exits or replaces the broken producer. Otherwise replace it in the function that publishes, and rethrow the error.',
   },
   'long-import': {
     reason: 'step-limit',
     message:
-      "A client's settings, a worker's concurrency or a function that gets a publisher come from this file. They are not checked, because its top level is too long. Move them to a shorter file.",
+      'The settings of a client or a worker, or a function that gets a publisher, come from this file. They are not checked, because its top level is too long. Move them to a shorter file.',
   },
 } as const satisfies Record<string, Cause>;
 

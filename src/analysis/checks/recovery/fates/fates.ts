@@ -124,7 +124,7 @@ export class Fates {
    */
   readonly #noteUnconfirmedRecoveries = (): void => {
     for (const [error, at] of errorsWithoutSecondCall(this.interpreter)) {
-      // A failed `connect()` has no transaction to recover from.
+      // A failed `connect()` or `initTransactions()` has no transaction to recover from.
       if (has(error, Status.ClosedOrReplaced) || error.table?.operation === 'init') continue;
       if (error.origins.some((origin) => this.#recovers(error, origin) !== 'no')) {
         this.interpreter.coverage.noteOmission('second-calls', at);

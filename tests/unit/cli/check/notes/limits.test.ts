@@ -305,6 +305,32 @@ describe('a class that gets different publishers', () => {
     expect(await outcomeOf({ ...FILES, 'main.js': creating(PLAIN, PLAIN, PLAIN, last) })).toEqual(CLEAN);
   });
 
+  it("has no note on a caller's own function, whose repetition that caller reports", async () => {
+    const files = {
+      ...FILES,
+      'job.js': `export async function run({ bus, onDone }, rows) {
+        await bus.announceOrder(rows.first);
+        if (onDone) { ${retried('onDone(rows.last)')} }
+      }`,
+      'main.js': `import { Bus } from './bus.js'; import { run } from './job.js'; import { publish } from './kafka.js';
+        export const first = (rows) => run({ bus: new Bus() }, rows);
+        export const second = (rows) => run({ bus: new Bus() }, rows);
+        export const third = (rows) => run({ bus: new Bus(), onDone: (last) => publish(last) }, rows);`,
+    };
+
+    expect(await outcomeOf(files)).toEqual(reported('main.js:4 no-replay-after-commit'));
+  });
+
+  it('has only the note on an untraced call if the first callers pass their own functions', async () => {
+    const own = 'bus: { announceOrder: (rows) => new Bus().announceOrder(rows) }';
+
+    expect(await outcomeOf({ ...FILES, 'main.js': creating(own, own, AUDITED) })).toEqual(
+      noted(
+        'job.js:4 unfollowed-call: This `announceOrder()` seems to run the transaction at main.js:2, but was not traced there, so its callback and its error handling are not checked. Make sure that a call is not repeated after a failed commit.',
+      ),
+    );
+  });
+
   it('names a caller that is not checked itself by its relative path', async () => {
     const folder = project({
       'package.json': MANIFEST,
@@ -346,7 +372,7 @@ it('has no note on a wrapper that gets many handlers', async () => {
 
 describe('a route whose error handler is added too early', () => {
   const NOTE =
-    'caller.js:3 step-limit: It is not checked which error handlers get the errors of this handler, because a router that may mount it, or the code that sets up its server, was not read in full. Check that one of them replaces a broken producer or exits, or do that in the function that publishes.';
+    'caller.js:3 step-limit: It is not checked which error handlers get the errors of this function, because a router that may mount it, or the code that sets up its server, was not read in full. Check that an error handler exits or replaces the broken producer. Otherwise replace it in the function that publishes, and rethrow the error.';
   const service = (routers: number, setUp = ''): Files => ({
     'kafka.js': SHARED,
     ...filesOf(routers, (n) => [
@@ -424,6 +450,24 @@ describe('a handler whose failures leave many states', () => {
     expect(await outcomeOf(service(MAX_SECOND_CALLS, register))).toEqual(noted(NOTE));
   });
 
+  it('has no note if only its `initTransactions()` fails in many ways', async () => {
+    const count = 2 * MAX_SECOND_CALLS;
+    const main = `import { KafkaProducer } from 'kafka-java-bridge'; let cached; export const health = { ${times(count, (n) => `failed${n}: false`).join()} };
+      export async function handle({ kind, messages }) {
+        if (!cached || health.failed0) {
+          const created = new KafkaProducer({ 'transactional.id': 't' });
+          try { await created.initTransactions(); } catch (error) {
+            ${times(count, (n) => `if (kind === ${n}) { health.failed${n} = true; throw error; }`).join(' ')}
+            throw error;
+          }
+          cached = created;
+        }
+        try { cached.beginTransaction(); await cached.send(messages); await cached.commitTransaction(); } catch { process.exit(1); }
+      }`;
+
+    expect(await outcomeOf({ 'main.js': main })).toEqual(CLEAN);
+  });
+
   it('has no note if each of them has already replaced the producer', async () => {
     const route =
       service(2 * MAX_SECOND_CALLS, (handler) => `express().post('/', ${handler});`)['main.js'] ?? '';
@@ -471,7 +515,7 @@ describe.each([
   ['many instructions, in a large package', MAX_SMALL_FILES],
 ])('an import whose top level has %s', (_, others) => {
   const NOTE =
-    "long.js:1 step-limit: A client's settings, a worker's concurrency or a function that gets a publisher come from this file. They are not checked, because its top level is too long. Move them to a shorter file.";
+    'long.js:1 step-limit: The settings of a client or a worker, or a function that gets a publisher, come from this file. They are not checked, because its top level is too long. Move them to a shorter file.';
   const withSchemas = (count: number, code: string, files: Files): Files => ({
     ...padding(others),
     'long.js': `${lines(count, (n) => `export const a${n} = field(${n});`)}\n${code}`,
@@ -506,6 +550,17 @@ describe.each([
           export async function publish(messages) { try { ${TRANSACT} } catch { process.exit(1); } }`,
         'caller.js': `import { Worker } from 'bullmq'; import { publish } from './kafka.js'; import { WORKERS } from './long.js';
           new Worker('orders', (job) => publish(job.data), { concurrency: WORKERS });`,
+      },
+      'caller.js:2 no-concurrent-transactions',
+    ],
+    [
+      "a concurrency in a worker's first argument",
+      'export const BATCH = 5;',
+      {
+        'kafka.js': `${CLIENT} const producer = kafka.producer(${SETTINGS}); await producer.connect();
+          export async function publish(messages) { try { ${TRANSACT} } catch { process.exit(1); } }`,
+        'caller.js': `import { Consumer } from 'sqs-consumer'; import { publish } from './kafka.js'; import { BATCH } from './long.js';
+          Consumer.create({ batchSize: BATCH, handleMessage: (message) => publish(message.Body) }).start();`,
       },
       'caller.js:2 no-concurrent-transactions',
     ],
