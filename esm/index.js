@@ -1,4 +1,7 @@
 import { createRequire } from 'node:module';
 
 // An import would first scan the file for its exports.
-export default createRequire(import.meta.url)('./index.cjs');
+const plugin = createRequire(import.meta.url)('./index.cjs');
+
+export default plugin;
+export const { meta, rules, configs, fingerprint } = plugin;

@@ -13,7 +13,7 @@ import { readSource, versionOf } from './file-system.js';
 import { generatedKindOf } from './generated-code.js';
 import { installedPackageOf } from './installed/installed-paths.js';
 import { obstacleIn } from './installed/installed-wrappers.js';
-import { loadOwnParser } from './typescript-parser.js';
+import { loadOwnParser, withoutSourcePhase } from './typescript-parser.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {
@@ -73,7 +73,7 @@ function parseSource(text: string, file: string, parser: Parser | undefined): TS
   const attempts = [
     () => (/\.[cm]?js$/.test(file) ? parseJavaScript(text) : undefined),
     () => parseWith(parser && estreeParserBehind(parser), text, file),
-    () => parseWith(loadOwnParser(), text, file),
+    () => parseWith(loadOwnParser(), withoutSourcePhase(text), file),
   ];
   for (const attempt of attempts) {
     try {

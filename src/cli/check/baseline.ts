@@ -147,7 +147,8 @@ async function updateBaseline(
 
   const conflict = options.conflictOf(changes);
   if (conflict !== undefined) return { entries, failures: [`${location}: ${conflict}`] };
-  return { entries: withCounts(entries, changes), failures: await writeCounts(baseline, changes) };
+  const failures = await writeCounts(baseline, changes);
+  return { entries: failures.length > 0 ? entries : withCounts(entries, changes), failures };
 }
 
 const isExceeded = ({ errors, recordedElsewhere }: Tally, allowed: number): boolean =>

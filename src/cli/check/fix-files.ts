@@ -5,7 +5,7 @@ import { lintSourceFile, type SourceFile } from '../source-file.js';
 import { reasonOf } from '../usage-error.js';
 import { allowedIn, type BaselineFile } from './baseline-file.js';
 import type { CheckOptions, CheckRun } from './check-files.js';
-import { replaceFile } from './replace-file.js';
+import { replaceFile, withoutInterruption } from './replace-file.js';
 import { reportOf } from './reports.js';
 import { unsafeFixOf, type Note, type Report } from './result.js';
 
@@ -132,11 +132,13 @@ export async function fixFiles(
       const isUnchanged = typeof change === 'object' && change.text === file.text;
       return change === undefined || isUnchanged ? [] : { name: file.name, change };
     });
-    for (const { name, change } of planned) {
-      const outcome = isDryRun || typeof change === 'string' ? change : write(change);
-      if (typeof outcome === 'string') failures.set(name, outcome);
-      else changes.push(outcome);
-    }
+    await withoutInterruption(() => {
+      for (const { name, change } of planned) {
+        const outcome = isDryRun || typeof change === 'string' ? change : write(change);
+        if (typeof outcome === 'string') failures.set(name, outcome);
+        else changes.push(outcome);
+      }
+    });
     if (isDryRun || planned.length === 0) break;
     refresh();
     run = await check();

@@ -1,5 +1,6 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { isInside } from '../../analysis/project/file-system.js';
 import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
 import { workingRootOf } from '../paths.js';
@@ -47,5 +48,21 @@ export function replaceFile(path: string, before: string | undefined, after: str
     fs.renameSync(temporary, target);
   } finally {
     fs.rmSync(temporary, { force: true });
+  }
+}
+
+const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
+
+/** Runs calls of `replaceFile`, and holds a signal back until they end, so that no temporary file stays. */
+export async function withoutInterruption(replace: () => void): Promise<void> {
+  const raiseAgain = (signal: NodeJS.Signals): void => void process.kill(process.pid, signal);
+  for (const signal of SIGNALS) process.once(signal, raiseAgain);
+  try {
+    replace();
+    // The event loop polls for signals between two immediates.
+    await setImmediate();
+    await setImmediate();
+  } finally {
+    for (const signal of SIGNALS) process.off(signal, raiseAgain);
   }
 }

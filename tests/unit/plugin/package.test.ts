@@ -34,6 +34,14 @@ describe('the built package', () => {
     expect(plugin.configs).toBeTypeOf('object');
   });
 
+  it('gives the members of the plugin to a namespace import', () => {
+    const script = `import('${name}').then(({ default: plugin, ...members }) => {
+      console.log(Object.entries(plugin).every(([key, value]) => members[key] === value));
+    })`;
+
+    expect(execFileSync(process.execPath, ['--eval', script], { encoding: 'utf8' })).toContain('true');
+  });
+
   it.each(['require', 'import'])('loads neither typescript-eslint nor a deferred part by %s', (load) => {
     const script = `Promise.resolve(${load}('${name}')).then(() => console.log(Object.keys(require.cache).join()))`;
 

@@ -32,3 +32,14 @@ export function readConfig(file: string, format: 'json' | 'jsonc' | 'yaml'): Fie
   }
   return fieldsOf(parsedBy(loadLibrary('js-yaml').load, text));
 }
+
+/** Why a YAML file cannot be read, in one line. Undefined if it can, or if it is missing. */
+export function yamlErrorOf(file: string): string | undefined {
+  const text = readSource(file);
+  try {
+    if (text !== undefined) loadLibrary('js-yaml').load(text);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message.split('\n')[0];
+  }
+}

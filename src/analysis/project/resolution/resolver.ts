@@ -34,6 +34,7 @@ import {
   isDeclaration,
 } from './source-paths.js';
 import { tsconfigOf, type Tsconfig } from './tsconfig.js';
+import { workspaceErrorOf } from './workspace.js';
 import { hasInvalidManifest, mayWrapClient, requiresClient } from '../installed/wrapper-manifests.js';
 
 export type ImportTarget =
@@ -44,7 +45,12 @@ export type ImportTarget =
    */
   | { readonly kind: 'package'; readonly name: string; readonly unread?: UnreadableFile }
   /** A module of the project that is not followed. An asset is no script, such as JSON or a style sheet. */
-  | { readonly kind: 'unresolved'; readonly reason: 'not-found' | 'outside-root' | 'asset' };
+  | {
+      readonly kind: 'unresolved';
+      readonly reason: 'not-found' | 'outside-root' | 'asset';
+      /** Why the file that lists the workspace's packages cannot be read. */
+      readonly workspaceError?: string | undefined;
+    };
 
 /** What a bare specifier's meaning depends on. Many files share one. */
 interface ResolutionScope {
@@ -225,7 +231,9 @@ function resolvePackage(specifier: string, scope: ResolutionScope): ImportTarget
   const parts = splitSpecifier(specifier);
   if (!parts || isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
   const found = findPackage(parts.name, scope.folder, scope.root);
-  if (found.kind === 'missing') return NOT_FOUND;
+  if (found.kind === 'missing') {
+    return { kind: 'unresolved', reason: 'not-found', workspaceError: workspaceErrorOf(scope.root) };
+  }
   if (found.kind === 'own') {
     return resolvedAs(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
   }

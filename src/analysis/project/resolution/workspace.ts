@@ -1,15 +1,20 @@
 /* Workspaces of npm, Yarn, Bun, pnpm and Lerna. */
 import { dirname, join } from 'node:path';
 import { reachableFrom } from '../../../support/work-list.js';
-import { fieldsOf, readConfig, stringsOf } from './config-file.js';
+import { fieldsOf, readConfig, stringsOf, yamlErrorOf } from './config-file.js';
 import { observed, perSnapshot } from '../snapshot.js';
 import { isFile, realPathOf } from '../file-system.js';
 import { loadLibrary } from '../load-library.js';
 import { manifestIn } from './manifest.js';
 
+export const PNPM_WORKSPACE = 'pnpm-workspace.yaml';
+
+/** Why the members of a pnpm workspace are not known. */
+export const workspaceErrorOf = (root: string): string | undefined => yamlErrorOf(join(root, PNPM_WORKSPACE));
+
 /** The globs that name the members; undefined if the folder is not the root of a workspace. */
 const globsIn = perSnapshot((folder): readonly string[] | undefined => {
-  const pnpm = join(folder, 'pnpm-workspace.yaml');
+  const pnpm = join(folder, PNPM_WORKSPACE);
   const manifest = manifestIn(folder);
   // Yarn has an object, which a member may also have for its `nohoist` alone.
   const workspaces = fieldsOf(manifest?.['workspaces'])?.['packages'] ?? manifest?.['workspaces'];

@@ -3,6 +3,7 @@ import { MAX_FILE_BYTES, MAX_SOURCE_BYTES } from '../../coverage-limits.js';
 import { importPathOf, packageNameOf } from '../../project/installed/installed-paths.js';
 import type { Obstacle, UnreadableFile } from '../../project/installed/installed-wrappers.js';
 import type { ImportTarget } from '../../project/resolution/resolver.js';
+import { PNPM_WORKSPACE } from '../../project/resolution/workspace.js';
 import { isClientPackage } from '../../../clients/packages.js';
 
 export interface Cause {
@@ -103,14 +104,20 @@ export const lostInPackage = (file: string): Cause => ({
   message: `${NOT_CHECKED} its sends could not be followed through '${packageNameOf(file)}'. Describe that package in the setting \`modules\`.`,
 });
 
+function whyUnresolved(target: ImportTarget): string {
+  const { reason, workspaceError } = target.kind === 'unresolved' ? target : {};
+  if (reason === 'outside-root') return 'which is outside the project. Describe it in the setting `modules`.';
+  if (workspaceError !== undefined) {
+    return `which was not found because ${PNPM_WORKSPACE} cannot be read: ${workspaceError}.`;
+  }
+  return 'for which no file was found. Map it in the `paths` of tsconfig.json, or generate that file if your framework does so. Use the setting `modules` only if it exports a client, a producer or a function that passes a transaction to a callback.';
+}
+
 /** @param subject - The start of the message, which the import's specifier continues. */
 export const unresolvedImport = (subject: string, specifier: string, target: ImportTarget): Cause => ({
   reason: 'unresolved-import',
   setting: 'modules',
-  message:
-    target.kind === 'unresolved' && target.reason === 'outside-root'
-      ? `${subject} '${specifier}', which is outside the project. Describe it in the setting \`modules\`.`
-      : `${subject} '${specifier}', for which no file was found. Map it in the \`paths\` of tsconfig.json, or generate that file if your framework does so. Use the setting \`modules\` only if it exports a client, a producer or a function that passes a transaction to a callback.`,
+  message: `${subject} '${specifier}', ${whyUnresolved(target)}`,
 });
 
 export const isMissingImport = (target: ImportTarget): boolean =>

@@ -166,3 +166,11 @@ it.each([
 
   expect(await checked(path.join(folder, 'app'))).toMatchObject({ code: 1, baselined: 0 });
 });
+
+it('counts no error as recorded if the file cannot be written', async () => {
+  const root = project({ 'a.js': FLOATING });
+  const result = await checked(root, '--suppress-all', '--suppressions-location', 'a.js/suppressions.json');
+
+  expect(result).toMatchObject({ code: 2, baselined: 0 });
+  expect(placesIn(result)).toEqual([`a.js:6 ${RULE}`]);
+});
