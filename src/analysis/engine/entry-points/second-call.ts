@@ -15,11 +15,12 @@ import { Site } from '../../domain/sites.js';
 import { newMark, State, type Outcome } from '../../domain/state.js';
 import type { Location } from '../../ir/instructions.js';
 import { behaviourOf } from './entry-kinds.js';
-import { invoke } from './invoke.js';
+import { invoke, type Result } from './invoke.js';
 import type { Entry, Invocation, Interpreter } from '../interpreter.js';
 import { afterMiddleware } from '../servers/middleware.js';
 import { searchOtherFiles } from '../servers/handler-search.js';
 import { clearSettledPromises } from '../self-clearing-promises.js';
+import { survivesRejections } from '../errors/unhandled-rejections.js';
 import { runState } from '../run-state.js';
 
 /** The path has stopped a timer, a server or a consumer, so that there may be no further call. */
@@ -114,19 +115,20 @@ function withinLimit(starts: readonly Start[]): Start[] {
 }
 
 /** The different states from which the entry point may run again. */
-function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly Outcome[]): Start[] {
+function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly Result[]): Start[] {
   const { repeats, consumes } = behaviourOf(entry);
   const mayReplace = outcomes.some(
     ({ state }) => state.marks & WROTE_FAILURE_STATE || state.errors.some(isReplaced),
   );
   const isAlwaysClosed = alwaysCloses(outcomes);
   const starts = new Map<string, Start>();
-  for (const { state, isThrow } of outcomes) {
+  for (const { state, isThrow, isRejection } of outcomes) {
     // `catch { await producer.close(); controller.abort(); }` has ended a loop. A call that never happens
     // would seem to reuse its producer.
     if (state.marks & STOPPED_BY_FAILURE && state.errors.some(isClosedInLoop)) continue;
-    const isCalledAgain =
-      !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
+    const isCrash =
+      isThrow && repeats === 'after-return' && !(isRejection && survivesRejections(interpreter));
+    const isCalledAgain = !(state.marks & STOPPED) && repeats !== undefined && !isCrash;
     const certainErrors = isCalledAgain
       ? state.errors.filter((error) => interpreter.host.outlastsCall(state, error))
       : [];
@@ -189,7 +191,7 @@ export function callAgain(
   interpreter: Interpreter,
   entry: Entry,
   first: Site,
-  outcomes: readonly Outcome[],
+  outcomes: readonly Result[],
 ): void {
   let optionalSteps = 0;
   const remaining = new Set(startsAfter(interpreter, entry, outcomes));

@@ -10,6 +10,7 @@ import { functionsIn } from '../../../engine/calls/reached-code.js';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../../engine/entry-points/invoke.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
+import { survivesRejections } from '../../../engine/errors/unhandled-rejections.js';
 import type { Exit, Interpreter, Invocation } from '../../../engine/interpreter.js';
 import type { IrFunction } from '../../../ir/instructions.js';
 import type { Creation, Observer, OperationEvent } from '../../../kafka/events.js';
@@ -50,7 +51,7 @@ export class Lifetimes implements Observer {
    * Whether the entry point may run again after this exit. A producer that was passed as an argument is the
    * caller's responsibility, and does not count. A `side` exit ends only a listener, not the entry point.
    */
-  mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
+  mayRunAgain({ kind, entry, state, site, isRejection }: Exit, { producer }: ErrorRecord): boolean {
     const { isResultDiscarded, repeats, runsOnce } = behaviourOf(entry);
     // The path is marked STOPPED if it has called `server.close()`, `clearInterval()` or the like.
     if (kind === 'exit' || kind === 'side' || runsOnce || state.marks & STOPPED) return false;
@@ -58,7 +59,8 @@ export class Lifetimes implements Observer {
     // Nothing catches the throw in `setInterval(async () => { throw error; })`, so it ends the process.
     // The same holds for a route whose server catches no rejections, and so repeats it only `after-return`.
     const isCrash = kind === 'throw' && (isResultDiscarded ?? repeats === 'after-return');
-    return !isCrash && !isArgument(producer, site);
+    if (isCrash && !(isRejection && survivesRejections(this.interpreter))) return false;
+    return !isArgument(producer, site);
   }
 
   /**

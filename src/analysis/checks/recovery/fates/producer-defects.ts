@@ -9,7 +9,8 @@ import { isUninitialised } from '../../../domain/sessions.js';
 import { isWithin } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
-import type { Exit } from '../../../engine/interpreter.js';
+import { survivesRejections } from '../../../engine/errors/unhandled-rejections.js';
+import type { Exit, Interpreter } from '../../../engine/interpreter.js';
 import { STOPPED } from '../../../engine/entry-points/second-call.js';
 import { unknownLocalVariants } from '../../../kafka/errors/effects.js';
 import type { OperationEvent } from '../../../kafka/events.js';
@@ -78,8 +79,14 @@ export function completesRecovery(event: OperationEvent, error: ErrorRecord): bo
  * Whether a path ends so that it needs no other producer. `await producer.disconnect(); throw error;` is a
  * way to stop a consumer or a script. In a route or a job it stops nothing: the next one is run all the same.
  */
-export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
+export function isGivingUp(
+  interpreter: Interpreter,
+  { kind, entry, isRejection }: Exit,
+  error: ErrorRecord,
+): boolean {
   const meansToGoOn = has(error, Status.Replaced | Status.Reconnected | Status.Usable);
-  if (kind === 'throw') return !behaviourOf(entry).ignoresThrow && !meansToGoOn;
-  return kind !== 'return'; // the process exits, or a listener ends
+  if (kind !== 'throw') return kind !== 'return'; // the process exits, or a listener ends
+  const { ignoresThrow, repeats } = behaviourOf(entry);
+  const isOnlyLogged = repeats === 'after-return' && isRejection && survivesRejections(interpreter);
+  return !ignoresThrow && !isOnlyLogged && !meansToGoOn;
 }

@@ -137,11 +137,13 @@ it.each([
   expect(rulesIn(`${rejecting}\n${server}`).filter((rule) => rule !== RULE)).toEqual([]);
 });
 
-it("knownMiss: a listener that logs unhandled rejections is not seen to keep amqplib's consumer running", () => {
+it("a listener that logs unhandled rejections keeps amqplib's consumer running", () => {
   const rejecting = PUBLISHER.replace('catch { process.exit(1); }', 'finally { metrics.count(); }');
   const survives = "process.on('unhandledRejection', (error) => console.error(error));";
 
-  expect(rulesIn(`${rejecting}\n${CHANNEL} await channel.prefetch(1); ${survives} ${CONSUME}`)).toEqual([]);
+  expect(rulesIn(`${rejecting}\n${CHANNEL} await channel.prefetch(1); ${survives} ${CONSUME}`)).toEqual([
+    'no-defunct-producer-reuse',
+  ]);
 });
 
 /** Servers whose handlers always overlap. */
