@@ -272,8 +272,8 @@ const TYPES = {
       dependentAdmin: { ...sync, returns: 'other' },
     },
   },
-  // types/kafkajs.d.ts, EachBatchPayload
-  batchPayload: KAFKAJS_TYPES.batchPayload,
+  // types/kafkajs.d.ts, EachBatchPayload; lib/kafkajs/_consumer.js, #createBatchPayload
+  batchPayload: { ...KAFKAJS_TYPES.batchPayload, unimplemented: ['uncommittedOffsets'] },
   other: { kind: 'other', members: {} },
 } as const satisfies Readonly<Record<string, ApiType>>;
 

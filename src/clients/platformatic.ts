@@ -347,7 +347,7 @@ const TYPES = {
       addPartitions: either('send'),
       addConsumer: { ...either('sendOffsets'), takes: [{ is: 'consumer' }] },
       // The consumer is in the record's metadata; kTransactionCommitOffset in producer.js adds one.
-      addOffset: { ...either('sendOffsets'), takes: [RECORD], record: 'taken' },
+      addOffset: { ...either('sendOffsets'), takes: [RECORD], record: 'taken', needs: 'addConsumer' },
       commit: either('commit'),
       abort: either('abort'),
       cancel: { ...either(), role: 'local-end' },
@@ -434,6 +434,9 @@ export const platformatic: ClientProfile = {
     // dist/clients/producer/producer.js, #performSend(): older releases advance the sequence number only on a
     // response.
     parallelSends: { package: '@platformatic/kafka', safeSince: '2.4.0' },
+    // dist/clients/producer/producer.js: kPerformDeduplicated gives a second AddPartitionsToTxn or
+    // TxnOffsetCommit the result of the first, whatever its arguments.
+    mergesRequests: true,
     // dist/protocol/records.d.ts, Message
     offsets: 'bigint',
     alwaysFalse: [],

@@ -22,12 +22,23 @@ export const noParallelSends = createRule({
     },
     parallelBefore: {
       problem: '{{client}} before {{safeSince}} loses records when sends of one transaction overlap.',
-      help: 'Await each {{method}} before you start the next, or upgrade.',
+      help: 'Await each {{method}} before you start the next.',
+    },
+    topics: {
+      problem:
+        'With {{client}}, overlapping sends to different topics fail, because only the first adds its partition to the transaction.',
+      help: 'Await each {{method}} before you start the next.',
+    },
+    offsets: {
+      problem:
+        '{{client}} sends only the first of the offsets that are added at the same time, so a restart duplicates records.',
+      help: 'Await each {{method}} before you start the next.',
     },
   },
   fixes: ['inTurn'],
   kinds: ['parallel-sends'],
   message(finding) {
+    if (finding.detail !== 'sequence') return { messageId: finding.detail };
     const { parallelSends } = profileOf(finding.client).behaviour;
     // A string holds for every release of the client. An object names the first release that is safe.
     return typeof parallelSends === 'string'

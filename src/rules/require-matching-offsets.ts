@@ -5,6 +5,7 @@
  * - checks/offsets/missing-offsets.ts
  * - checks/offsets/stale-offsets.ts
  * - checks/offsets/unfinished-batch.ts
+ * - checks/offsets/unresolved-batch.ts
  */
 import { commitsWithCallback } from '../clients/derived-facts.js';
 import { methodsOf } from '../clients/index.js';
@@ -18,6 +19,7 @@ const MESSAGE_IDS = {
   watermark: 'watermark',
   counted: 'counted',
   'first-record': 'firstRecord',
+  'never-resolved': 'neverResolved',
 } as const;
 
 const SEND_NEXT_OFFSET =
@@ -56,6 +58,11 @@ export const requireMatchingOffsets = createRule({
       problem:
         'This offset covers only the start of the batch, so a restart duplicates the output of its other records.',
       help: SEND_NEXT_OFFSET,
+    },
+    neverResolved: {
+      problem:
+        'Nothing resolves the offsets of a batch, so the consumer fetches it again and its output is committed again.',
+      help: 'Call `resolveOffset(batch.lastOffset())` after the commit.',
     },
     watermark: {
       problem:

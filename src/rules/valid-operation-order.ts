@@ -20,6 +20,7 @@ const MESSAGE_IDS = {
   'not-initialised': 'notInitialised',
   'second-init': 'secondInit',
   'not-begun': 'notBegun',
+  'no-consumer': 'noConsumer',
   'no-transaction': 'noTransaction',
   'after-abort': 'afterAbort',
   'pending-commit': 'pendingCommit',
@@ -68,6 +69,10 @@ export const validOperationOrder = createRule({
     notBegun: {
       problem: '{{method}} is called before the transaction has begun.',
       help: 'Call it in the callback of `beginTransaction()`.',
+    },
+    noConsumer: {
+      problem: '{{method}} is refused, because the consumer has not been added to this transaction.',
+      help: 'Await `addConsumer(consumer)` first, in each transaction.',
     },
     secondInit: {
       problem: 'Transactions are already initialised on this producer.',

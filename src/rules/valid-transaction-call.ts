@@ -15,6 +15,7 @@ const MESSAGE_IDS = {
   'unknown-method': 'foreignMethod',
   arguments: 'arguments',
   'no-group': 'noGroup',
+  unimplemented: 'unimplemented',
 } as const;
 
 export const validTransactionCall = createRule({
@@ -53,6 +54,10 @@ export const validTransactionCall = createRule({
     missingProperty: {
       problem: 'There is no `{{absent}}` on that object, so {{method}} gets `undefined`.',
       help: '{{advice}}',
+    },
+    unimplemented: {
+      problem: '{{client}} does not implement {{method}}, so this always throws.',
+      help: 'Send `String(BigInt(message.offset) + 1n)` as the offset, for the last record of this transaction.',
     },
     noGroup: {
       problem: '`consumerGroupId` has no value here, so {{method}} fails.',

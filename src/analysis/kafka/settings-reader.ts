@@ -1,5 +1,6 @@
 /* Reads the settings that a producer or a consumer is made with. */
 import type { HeapObject } from '../domain/heap.js';
+import { isJoinedWithout } from '../domain/joined-fields.js';
 import type { State } from '../domain/state.js';
 import { isNullish, constantTextOf, type Value } from '../domain/values.js';
 import { noteLongImport } from '../engine/imports.js';
@@ -62,6 +63,9 @@ export function settingIn(
   if (!field || isBeforeSpread(object, name)) {
     // The last spread that may have the setting counts. To override a written field, it must be known to.
     const spread = spreadsOf(object)
+      .filter(
+        (source) => !isJoinedWithout(source, name) || interpreter.project.propertyWriters(name).length > 0,
+      )
       .map((source) => settingIn(interpreter, state, source, [name, ...rest]))
       .findLast((found) => found !== 'absent' && !(field && found === 'unknown'));
     if (spread) return spread;

@@ -22,18 +22,23 @@ export interface JobQueue {
   readonly concurrency?: readonly Concurrency[];
   /** Instead, it delivers as many jobs at once as `channel.prefetch(count)` allows, and by default all. */
   readonly hasPrefetch?: true;
+  /** The concurrencies of a queue's handlers add up, and any of them may use the sum. */
+  readonly sharesSlots?: true;
 }
 
 const SQS = { packages: ['sqs-consumer'], emitters: /sqs-consumer/ };
 
+const BULLMQ = {
+  packages: ['bull', 'bullmq'],
+  emitters: /bull|^@nestjs/,
+  failures: /^(?:global:)?failed$|^On\w+(?:Failed|Event)$/,
+  waits: /^(?:finished|waitUntilFinished)$/,
+  concurrency: [{ options: ['concurrency'] }],
+};
+
 export const JOB_QUEUES = {
-  bull: {
-    packages: ['bull', 'bullmq'],
-    emitters: /bull|^@nestjs/,
-    failures: /^(?:global:)?failed$|^On\w+(?:Failed|Event)$/,
-    waits: /^(?:finished|waitUntilFinished)$/,
-    concurrency: [{ options: ['concurrency'] }],
-  },
+  bullmq: BULLMQ,
+  bull: { ...BULLMQ, sharesSlots: true },
   pgBoss: {
     packages: ['pg-boss'],
     emitters: /pg-boss/,

@@ -3,6 +3,8 @@
  * depends on one.
  */
 import { perProject, perSnapshot } from '../project/snapshot.js';
+import { allImportersOf, filesMentioningNear } from '../project/package-index.js';
+import { readSource } from '../project/file-system.js';
 import { scanFile } from '../project/file-scan.js';
 import { importsClient, namesClient, exportersFor } from '../project/source-files.js';
 import { reachability } from '../../support/work-list.js';
@@ -71,3 +73,16 @@ export const reachesClient = throughDependencies(importsClient);
 export const reachesExposure = throughDependencies(mayExpose);
 export const reachesKafka: FileTest = (file, root) =>
   reachesClient(file, root) || reachesTransactionFile(file, root);
+
+/** An id from a variable, such as `process.env.ID`, may be undefined. */
+const WRITTEN_ID = /transactional\W?id['"]?:\s*['"`]/i;
+
+/**
+ * Whether a file creates a transactional producer, although no code that can import it names a method that
+ * begins a transaction.
+ */
+export const makesIdleProducer: FileTest = (file, root) =>
+  scanFile(file).spelling.makesProducer &&
+  WRITTEN_ID.test(readSource(file) ?? '') &&
+  allImportersOf(file, root) !== undefined &&
+  ['transaction', 'beginTransaction'].every((name) => filesMentioningNear(file, root, name).length === 0);

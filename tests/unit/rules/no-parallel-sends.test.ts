@@ -162,7 +162,7 @@ it.each([
     'orders.js': platformatic(publishing(PARALLEL, 'beginTransaction')),
   });
   const expected =
-    '@platformatic/kafka before 2.4.0 loses records when sends of one transaction overlap. Await each `send()` before you start the next, or upgrade.';
+    '@platformatic/kafka before 2.4.0 loses records when sends of one transaction overlap. Await each `send()` before you start the next.';
 
   expect(project.messages('orders.js').map(({ message }) => message)).toEqual(isReported ? [expected] : []);
 });

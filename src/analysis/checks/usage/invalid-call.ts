@@ -24,6 +24,8 @@ import {
   isCallable,
   isNullish,
   constantTextOf,
+  ownersOf,
+  shapeOf,
   type Term,
   type Value,
 } from '../../domain/values.js';
@@ -208,6 +210,15 @@ export const invalidCall: Check = ({ interpreter, report }) => ({
     } else if (wrong) {
       report({ kind: 'invalid-call', detail: 'arguments', client, operation, call: site, ...wrong });
     }
+  },
+  calledUnknown(callee, { site }) {
+    const name = fieldNameOf(callee);
+    const shape = shapeOf(ownersOf(callee)[1]);
+    if (name === undefined || shape?.is !== 'client') return;
+    const { client, type } = shape;
+    if (!typeOf(client, type).unimplemented?.includes(name)) return;
+    const call = about({ client, operation: 'sendOffsets', site });
+    report({ ...call, kind: 'invalid-call', detail: 'unimplemented', quoted: { method: name } });
   },
   calledForeign({ client, type, name, invocation: { state, site, code } }, operation) {
     // `tx.flush?.()`, `if (tx.flush) tx.flush()`, or a method that the program adds itself.

@@ -3,7 +3,7 @@
  *
  * A transactional librdkafka producer sends records or offsets, although no transaction can be open: no code
  * begins one, or only another branch of the same consumer callback does. Silent unless the producer is
- * private to its file.
+ * private to its file, or no file of its package names a begin.
  *
  * Reported, with Confluent's client:
  *   await producer.send(record);
@@ -19,6 +19,7 @@ import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import type { Entry } from '../../engine/interpreter.js';
 import { idsOf } from '../../kafka/creations.js';
 import { namesBegin } from '../../selection/relevance.js';
+import { makesIdleProducer } from '../../selection/transaction-files.js';
 import { about, type Check } from '../check.js';
 import { isExportedOrReturned } from '../queries/exits.js';
 
@@ -30,12 +31,17 @@ const isCertainlySet = (value: Value): boolean =>
   value.kind === 'constant' || (value.kind === 'term' && (value.op === 'template' || value.op === '+'));
 
 export const neverBegins: Check = ({ interpreter, report }) => {
-  const { linted } = interpreter.project;
+  const {
+    linted,
+    options: { root },
+  } = interpreter.project;
   /**
    * The transactional producers that have not escaped to unknown code, and that no entry point leaves in a
    * transaction.
    */
   const notBegun = new Set<Value>();
+  /** Those of them that no other file can begin a transaction on. */
+  const idle = new Set<Value>();
   const beginningEntries = new Set<Entry | undefined>();
   /** The entry points that send without a transaction. Their offsets are part of the same mistake. */
   const sendingEntries = new Set<Entry | undefined>();
@@ -60,7 +66,11 @@ export const neverBegins: Check = ({ interpreter, report }) => {
   return {
     created(creation) {
       const { client, site, created } = creation;
-      if (profileOf(client).behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
+      if (profileOf(client).behaviour.operationsOn !== 'producer') return;
+      if (site.at.file !== linted.file) {
+        if (root === undefined || !makesIdleProducer(site.at.file, root)) return;
+        idle.add(created);
+      }
       if (idsOf(interpreter, creation).some((id) => typeof id === 'object' && isCertainlySet(id.value))) {
         notBegun.add(created);
       }
@@ -77,8 +87,7 @@ export const neverBegins: Check = ({ interpreter, report }) => {
         !notBegun.has(producer) ||
         sendsInTransaction.has(site) ||
         mayBeginElsewhere(entry) ||
-        isExportedOrReturned(interpreter, producer) ||
-        isHeldForOthers(producer);
+        (!idle.has(producer) && (isExportedOrReturned(interpreter, producer) || isHeldForOthers(producer)));
       if (operation === 'send') sendingEntries.add(entry);
       const isRefused = operation === 'send' || (operation === 'sendOffsets' && !sendingEntries.has(entry));
       if (isRefused && notBegun.has(producer)) {
@@ -95,7 +104,9 @@ export const neverBegins: Check = ({ interpreter, report }) => {
     },
     retained(_state, value, target) {
       // Other code can reach a producer that is stored in an unknown object, or in one of another file.
-      if (target.kind !== 'object' || target.site.at.file !== linted.file) notBegun.delete(value);
+      if (target.kind !== 'object' || (target.site.at.file !== linted.file && !idle.has(value))) {
+        notBegun.delete(value);
+      }
     },
   };
 };

@@ -2,7 +2,8 @@
  * Rule: no-parallel-sends
  *
  * A send starts while another of its transaction is pending, with a client that then mixes up their sequence
- * numbers.
+ * numbers. Or the client merges the requests of overlapping calls: those that add an offset, or that send to
+ * different topics.
  *
  * Missed: sends through a limiter or a queue whose concurrency is unknown.
  *
@@ -12,15 +13,17 @@
  *   for (const record of records) await tx.send(record);
  */
 import { profileOf, type ClientId } from '../../../clients/index.js';
+import type { OperationCall } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { Pending, State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
+import { freshTermsOf, type Value } from '../../domain/values.js';
 import { isCallResult } from '../../engine/promises.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { isInRunner } from '../../kafka/runner.js';
 import { isLibraryModel } from '../../models/index.js';
 import { hasRelease } from '../../project/installed/releases.js';
 import type { Check } from '../check.js';
+import type { DetailOf } from '../finding-kind.js';
 import { silenceReasonAt } from '../silence-reason.js';
 import { userSite } from '../queries/report-sites.js';
 
@@ -31,12 +34,12 @@ function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
 }
 
 /**
- * Whether a pending promise is a send in the same transaction as `event`. A promise that also covers the
- * begin belongs to another transaction.
+ * Whether a pending promise is that of the same operation in the transaction of `event`. A promise that also
+ * covers the begin belongs to another transaction.
  */
-const isSendInSameTransaction = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
+const isInSameTransaction = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
   promise.kind === 'promise' &&
-  call.table.operation === 'send' &&
+  call.table.operation === event.operation &&
   call.producer === event.producer &&
   call.begin === event.call.begin &&
   !(call.begin && isWithin(call.begin, site));
@@ -44,6 +47,25 @@ const isSendInSameTransaction = ({ promise, site, call }: Pending, event: Operat
 /** Whether a value is the same in each iteration, as the name of a lock is. */
 const isInvariant = (value: Value): boolean =>
   value.kind === 'term' ? value.freshTerms.length === 0 : value.kind !== 'object';
+
+/** Whether two sends name different topics, or take theirs from the element of a loop. */
+function goToDifferentTopics({ destination: a }: OperationCall, { destination: b }: OperationCall): boolean {
+  if (a?.is !== 'topic' || b?.is !== 'topic') return false;
+  return a.value !== b.value || freshTermsOf(a.value).some(({ op }) => op === 'element');
+}
+
+/** What goes wrong if a call overlaps with an earlier one. */
+function harmOf(event: OperationEvent, earlier: OperationCall): DetailOf<'parallel-sends'> | undefined {
+  const { interpreter, client, operation, method, call } = event;
+  const { mergesRequests } = profileOf(client).behaviour;
+  if (operation === 'sendOffsets') {
+    return mergesRequests && method.record === 'taken' && earlier.method === call.method
+      ? 'offsets'
+      : undefined;
+  }
+  if (mergesRequests && goToDifferentTopics(earlier, call)) return 'topics';
+  return hasUnsafeParallelSends(client, interpreter.project.linted.file) ? 'sequence' : undefined;
+}
 
 /**
  * Whether an awaited value may be a queue, that is, a promise that settles when the sends of other calls are
@@ -57,7 +79,7 @@ function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean
   return state.pending.some(({ promise, site }) => promise === value && site.caller !== call);
 }
 
-export const parallelSends: Check = ({ interpreter, report }) => {
+export const parallelSends: Check = ({ report }) => {
   const reported = new Set<Site>();
   /** The calls that may wait for their turn: for an earlier operation, a lock or an unknown wrapper. */
   const queued = new Set<Site | undefined>();
@@ -74,9 +96,13 @@ export const parallelSends: Check = ({ interpreter, report }) => {
     },
     operation(event) {
       const { operation, state, site, client } = event;
-      if (operation !== 'send' || state.errors.length > 0 || reported.has(site)) return;
-      const earlier = state.pending.find((pending) => isSendInSameTransaction(pending, event));
-      if (!earlier || !hasUnsafeParallelSends(client, interpreter.project.linted.file)) return;
+      if (operation !== 'send' && operation !== 'sendOffsets') return;
+      if (state.errors.length > 0 || reported.has(site)) return;
+      const earlier = state.pending.find(
+        (pending) => isInSameTransaction(pending, event) && harmOf(event, pending.call),
+      );
+      const detail = earlier && harmOf(event, earlier.call);
+      if (!earlier || !detail) return;
       // The runner starts each send after the one before.
       if (isInRunner(event.call.begin)) return;
 
@@ -86,6 +112,7 @@ export const parallelSends: Check = ({ interpreter, report }) => {
       reported.add(site);
       report({
         kind: 'parallel-sends',
+        detail,
         site: calls[0] ?? site,
         client,
         operation,

@@ -24,6 +24,8 @@ interface Start {
   /** What calls the handler. Two handlers with the same caller are not known to overlap. */
   readonly caller: Value | Site | 'scheduler';
   readonly isConsumer: boolean;
+  /** The queue to whose slots it adds one. Each slot runs the jobs of all of that queue's handlers. */
+  readonly slotsOf: Value | undefined;
   readonly entry: Site;
   /** The conditions under which it is started. */
   readonly facts: readonly Fact[];
@@ -42,6 +44,7 @@ const areSimultaneous = (a: Start, b: Start): boolean =>
 
 export class SimultaneousHandlers {
   readonly #ofHandler = new Map<Value, Start[]>();
+  readonly #starts: Start[] = [];
   readonly #ofProducer = new Map<Value, readonly Start[]>();
   /** For each producer, the first decorated method that has used it, such as one with `@Process('a')`. */
   readonly #decorated = new Map<Value, Value>();
@@ -50,9 +53,15 @@ export class SimultaneousHandlers {
 
   constructor(private readonly interpreter: Interpreter) {}
 
-  #start({ state, site, args }: Invocation, caller: Start['caller'], isConsumer: boolean): void {
+  #start(
+    { state, site, args }: Invocation,
+    caller: Start['caller'],
+    isConsumer: boolean,
+    slotsOf?: Value,
+  ): void {
     const isLater = (state.marks & RUNNING) !== 0;
-    const start = { caller, isConsumer, entry: entrySiteOf(site), facts: state.facts, isLater };
+    const start = { caller, isConsumer, slotsOf, entry: entrySiteOf(site), facts: state.facts, isLater };
+    this.#starts.push(start);
     state.marks |= RUNNING;
     for (const arg of args) {
       for (const handler of state.get(arg)?.fields.values() ?? []) appendTo(this.#ofHandler, handler, start);
@@ -86,7 +95,7 @@ export class SimultaneousHandlers {
     if (models.isScheduler(name)) {
       this.#start(call, 'scheduler', false);
     } else if (queue && runsBesideOthers(this.interpreter, queue, call)) {
-      this.#start(call, site.child(first, site.at), false);
+      this.#start(call, site.child(first, site.at), false, queue.sharesSlots && call.receiver);
     }
   }
 
@@ -103,7 +112,13 @@ export class SimultaneousHandlers {
     const starts = this.#ofHandler.get(entry.callee) ?? [];
     const users = union(this.#ofProducer.get(producer) ?? [], starts);
     this.#ofProducer.set(producer, users);
-    const rivals = users.filter((other) => starts.some((start) => areSimultaneous(start, other)));
+    // `queue.process('publish', publish); queue.process('clean', clean);` can run two jobs of `publish`.
+    const slots = this.#starts.filter(
+      ({ slotsOf }) => slotsOf && starts.some((start) => start.slotsOf === slotsOf),
+    );
+    const rivals = [...users, ...slots].filter((other) =>
+      starts.some((start) => areSimultaneous(start, other)),
+    );
     if (rivals.length === 0) return undefined;
     return [...starts, ...rivals].every(({ isConsumer }) => isConsumer) ? 'consumers' : 'jobs';
   }

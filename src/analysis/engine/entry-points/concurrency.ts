@@ -3,7 +3,7 @@
  * as one from the environment, counts as one job at a time.
  */
 import { libraryNameOf, type Value } from '../../domain/values.js';
-import type { Call, Decorator } from '../../ir/instructions.js';
+import type { Call, Decorator, IrFunction } from '../../ir/instructions.js';
 import { isOlderThan } from '../../project/installed/releases.js';
 import { PREFETCH, type JobQueue } from '../../project/job-queues.js';
 import { find, nodesOf, type Node } from '../../project/references.js';
@@ -32,14 +32,14 @@ function optionAboveOne(
   )?.options[0];
 }
 
-/** The count in `channel.prefetch(10)` or `channel.prefetch(PREFETCH)`. Undefined if it is not known. */
-function countOf(call: Call, { module, sources }: Node): unknown {
-  const argument = call.args[0]?.value;
+/** An argument such as the count in `channel.prefetch(PREFETCH)`. Undefined if it is not known. */
+function argumentOf(call: Call, { module, sources }: Node, index: number): unknown {
+  const argument = call.args[index]?.value;
   const source = sources.get(argument)?.code;
   const writes = source?.op === 'read' ? find(module, 'write', source.variable) : [];
   const [write, laterWrite] = writes.map(({ code }) => code);
-  const count = write?.op === 'write' && !laterWrite ? write.from : argument;
-  return typeof count === 'object' ? count.constant : undefined;
+  const value = write?.op === 'write' && !laterWrite ? write.from : argument;
+  return typeof value === 'object' ? value.constant : undefined;
 }
 
 /** All calls of `prefetch()` in the package. Any of them may be for the consumer's channel. */
@@ -61,8 +61,8 @@ function deliversSeveral(interpreter: Interpreter, call: Invocation): boolean {
   const noAck = call.args[2] && call.state.get(call.args[2])?.fields.get('noAck');
   if (noAck && constantOf(noAck) === true) return true;
 
-  const counts = prefetchCalls(interpreter).map(([code, node]) => countOf(code, node));
-  if (counts.length > 0) return counts.every(isAboveOne);
+  const counts = prefetchCalls(interpreter).map(([code, node]) => argumentOf(code, node, 0));
+  if (counts.length > 0) return counts.every((count) => count === 0 || isAboveOne(count)); // 0 is no limit
 
   // A package may set the count of a channel that it has made, or that it gets: `await configure(channel)`.
   const channel = libraryNameOf(call.receiver) ?? '';
@@ -96,14 +96,23 @@ export function concurrencyOfCall(
 export function runsBesideOthers(interpreter: Interpreter, queue: JobQueue, { args }: Invocation): boolean {
   if (!queue.hasPrefetch) return args.every((arg) => constantOf(arg) !== 0);
   const calls = prefetchCalls(interpreter);
-  return calls.length > 0 && calls.every(([code]) => code.args.length === 1);
+  return (
+    calls.length > 0 &&
+    calls.every(([code, node]) => code.args.length === 1 || argumentOf(code, node, 1) === false)
+  );
 }
 
-/** The setting that lets jobs overlap in a decorator such as `@Processor('orders', { concurrency: 10 })`. */
+/**
+ * The setting that lets jobs overlap in a decorator such as `@Processor('orders', { concurrency: 10 })`. Each
+ * `@Process()` among the `methods` of its class adds a slot.
+ */
 export function concurrencyOfDecorator(
   queue: JobQueue,
-  { options }: Decorator,
+  { name, options }: Decorator,
+  methods: readonly IrFunction[],
   file: string,
 ): string | undefined {
-  return optionAboveOne(queue, file, (option) => [options.get(option)]);
+  const handlers = queue.sharesSlots ? methods.flatMap(({ decorators }) => decorators) : [];
+  const slots = handlers.filter((other) => other.name === name && other.options.get('concurrency') !== 0);
+  return optionAboveOne(queue, file, (option) => [options.get(option), slots.length]);
 }

@@ -26,6 +26,7 @@ import { afterErrorHandlers } from '../servers/error-handlers.js';
 import { initialState } from '../servers/middleware.js';
 import { callAgain } from './second-call.js';
 import { publish } from '../shared-state.js';
+import { functionsIn } from '../calls/reached-code.js';
 import { isRelevant } from '../calls/relevant-calls.js';
 import { cellOf, closureIn } from '../objects/variables.js';
 import { hasUnknownBase, isPlatformHandler, isSupervised } from './workers.js';
@@ -47,19 +48,21 @@ const hasProducerPerCall = (constructor: IrFunction): boolean =>
   constructor.decorators.some(({ options }) => options.has('scope')) &&
   instructionsOf([constructor], 'call').some((call) => looksLikeProducer(calleeNameOf(call)));
 
+/** The functions that some entry points hold, and that may perform an operation. */
+function functionsOf(interpreter: Interpreter, entries: readonly Entry[]): IrFunction[] {
+  const starts = entries.flatMap(({ callee, receiver }) => (receiver ? [callee, receiver] : callee));
+  const { values, shared } = interpreter;
+  const cells = starts.flatMap((start) => (start.kind === 'closure' ? capturedCells(values, start) : []));
+  const parts = reachable(values, new State(shared), [...starts, ...cells], 'all');
+  return [...parts].flatMap((part) =>
+    part.kind === 'closure' && isRelevant(interpreter, part) ? part.fn : [],
+  );
+}
+
 /** Whether an instance of a function, such as `(job) => handler(job)`, leads to code that no other does. */
 function hasOtherCode(interpreter: Interpreter, entry: Entry, others: readonly Entry[]): boolean {
-  const functionsOf = (entries: readonly Entry[]): IrFunction[] => {
-    const starts = entries.flatMap(({ callee, receiver }) => (receiver ? [callee, receiver] : callee));
-    const { values, shared } = interpreter;
-    const cells = starts.flatMap((start) => (start.kind === 'closure' ? capturedCells(values, start) : []));
-    const parts = reachable(values, new State(shared), [...starts, ...cells], 'all');
-    return [...parts].flatMap((part) =>
-      part.kind === 'closure' && isRelevant(interpreter, part) ? part.fn : [],
-    );
-  };
-  const known = new Set(functionsOf(others));
-  return functionsOf([entry]).some((fn) => !known.has(fn));
+  const known = new Set(functionsOf(interpreter, others));
+  return functionsOf(interpreter, [entry]).some((fn) => !known.has(fn));
 }
 
 export class EntryPoints {
@@ -200,7 +203,8 @@ export class EntryPoints {
     // An unknown decorator or base class may react to a failed job. The method's place stands for it.
     const supervisor =
       queue && (isWrapped || hasUnknownBase(this.interpreter, prototype, queue)) ? at : undefined;
-    const concurrency = queue && concurrencyOfDecorator(queue, registering, at.file);
+    const methods = contentsOf(prototype && shared.get(prototype)).flatMap(functionsIn);
+    const concurrency = queue && concurrencyOfDecorator(queue, registering, methods, at.file);
     const middleware = isWrapped ? [values.term('unknown')] : [];
     if (queue && isSupervised(this.interpreter, entry.callee, queue, supervisor)) {
       return concurrency === undefined ? undefined : { ...entry, kind: 'callback', concurrency, middleware };
@@ -239,6 +243,10 @@ export class EntryPoints {
     this.#enqueue(entry, fn);
   }
 
+  #mayTransact(entry: Entry): boolean {
+    return functionsOf(this.interpreter, [entry]).some((fn) => this.interpreter.project.mayTransact(fn));
+  }
+
   #enqueue(entry: Entry, fn: IrFunction): void {
     // In `app.post(path, asyncHandler(route))`, the wrapper has already received the route as a callback.
     const earlier = this.#queue.findIndex(
@@ -249,8 +257,13 @@ export class EntryPoints {
       return;
     }
 
+    // The instances of a wrapper that only send or close leave room for those that run a transaction.
     const activations = this.#activations.get(fn) ?? [];
-    if (activations.length >= MAX_ACTIVATIONS) {
+    const isFull =
+      activations.length >= MAX_ACTIVATIONS &&
+      (!this.#mayTransact(entry) ||
+        activations.filter((other) => this.#mayTransact(other)).length >= MAX_ACTIVATIONS);
+    if (isFull) {
       if (hasOtherCode(this.interpreter, entry, activations)) {
         this.interpreter.coverage.noteOmission('instances', entry.at ?? fn.at);
       }

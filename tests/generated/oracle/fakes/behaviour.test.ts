@@ -115,6 +115,7 @@ async function alwaysFalseOf(use: ClientInUse): Promise<readonly string[]> {
 const NOT_FAKED = [
   'reusableAfterFailedSend',
   'parallelSends',
+  'mergesRequests',
   'secondAbortCuresRefusedAbort',
   'abortProves',
   'losesRecordAfterAbort',

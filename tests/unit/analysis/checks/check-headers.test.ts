@@ -45,6 +45,8 @@ const CONTEXTS: Readonly<Record<string, (code: string) => string>> = {
 await consumer.run({ async eachMessage({ message }) { const nextOffsets = ${NEXT_OFFSETS}; ${begun(code)} } });`,
   'in eachBatch': (code) => `${CONNECTED}
 await consumer.run({ async eachBatch({ batch, isRunning, uncommittedOffsets }) { ${begun(code)} } });`,
+  'in eachBatch with that setting': (code) => `${CONNECTED}
+await consumer.run({ eachBatchAutoResolve: false, async eachBatch(payload) { const { batch } = payload; ${begun(code)} } });`,
   'in a poll loop': (code) => `export async function run(consumer, producer) {
   const isAbortable = (error) => error.name === 'TransactionAbortableException';
   async function transactBatch(records) {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { confluent } from '../../../../harness/client-preludes.js';
 import { lint, messagesOf } from '../../../../harness/lint.js';
 import { eachBatch, pipeline, pipelineOffsets, sendOffsets } from '../../../../harness/programs/batches.js';
-import { idsAndMessagesFrom } from '../../../../harness/reports.js';
+import { idsAndMessagesFrom, messageTextsFrom } from '../../../../harness/reports.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
 
 describe('a method that a transaction does not have', () => {
@@ -81,4 +82,19 @@ it('valid-transaction-call reports a group id that is undefined on every path', 
   ]);
   expect(withGroup("batch.topic ? 'g' : undefined")).toEqual([]);
   expect(withGroup('process.env.GROUP')).toEqual([]);
+});
+
+it("reports Confluent's `uncommittedOffsets()`, which always throws", () => {
+  const code =
+    confluent(`const consumer = new KafkaJS.Kafka().consumer({ kafkaJS: { groupId: 'g', autoCommit: false } });
+    await consumer.run({ async eachBatch({ batch, resolveOffset, uncommittedOffsets }) {
+      const tx = await producer.transaction();
+      resolveOffset(batch.lastOffset());
+      await tx.sendOffsets({ consumer, topics: uncommittedOffsets().topics });
+      await tx.commit();
+    } });`);
+
+  expect(messageTextsFrom('valid-transaction-call', code)).toEqual([
+    '@confluentinc/kafka-javascript does not implement `uncommittedOffsets()`, so this always throws. Send `String(BigInt(message.offset) + 1n)` as the offset, for the last record of this transaction.',
+  ]);
 });

@@ -4,6 +4,7 @@ import { lint } from '../../../../harness/lint.js';
 import { TestProject } from '../../../../harness/linted-project.js';
 import { idsAndMessagesFrom } from '../../../../harness/reports.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { itReports } from '../../../../harness/programs/publishing.js';
 
 const withModes = (post: string): string => `${KAFKAJS}
 export class Outbox {
@@ -145,4 +146,17 @@ it.each([
 export const begin = () => producer.transaction();`;
 
   expect(lint(code, filename).map(({ rule }) => rule)).toEqual(rules);
+});
+
+describe('settings with several optional spreads', () => {
+  itReports(
+    (spread) => `import { Producer } from '@platformatic/kafka';
+      const { A, B, C } = process.env;
+      const producer = new Producer({
+        transactionalId: 'a', idempotent: true, retries: 5,
+        ...(A ? { compression: 'gzip' } : {}), ...(B && { timeout: 60_000 }), ...(C ? ${spread} : {}),
+      });
+      await (await producer.beginTransaction()).commit();`,
+    [["{ clientId: 'a' }", 'valid-transactional-producer'], ['{ producerId: -1n, producerEpoch: -1 }']],
+  );
 });

@@ -74,3 +74,19 @@ await kafka.consumer({}).run({ eachMessage: async ({ message }) => { ${handler} 
     ),
   ).toBe(count);
 });
+
+it.each([
+  ['no file begins a transaction', '', ['valid-operation-order']],
+  ['another file may begin one', "import { writer } from './bus.js'; await writer.transaction();", []],
+])('judges a send on an imported producer if %s', (_, other, rules) => {
+  const project = new TestProject({
+    'package.json': JSON.stringify({ dependencies: { '@confluentinc/kafka-javascript': '^1.11.1' } }),
+    'bus.js': `import { KafkaJS } from '@confluentinc/kafka-javascript';
+      export const writer = new KafkaJS.Kafka().producer({ kafkaJS: { transactionalId: 'a' } });`,
+    'notify.js':
+      "import { writer } from './bus.js'; await writer.connect(); await writer.send({ topic: 'a', messages });",
+    'other.js': other,
+  });
+
+  expect(project.lint('notify.js')).toEqual(rules);
+});

@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { rulesIn } from '../../../../harness/lint.js';
+import { EXITING_PUBLISHER, itReports } from '../../../../harness/programs/publishing.js';
 
 const PUBLISHER = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({});
@@ -97,4 +98,39 @@ it.each([
   }`;
 
   expect(rulesWith(code)).toEqual(rules);
+});
+
+describe('the slots of a queue', () => {
+  const overlap = 'no-concurrent-transactions';
+  const two = "channel.consume('a', (a) => publish(a)); channel.consume('b', (b) => publish(b));";
+
+  itReports(
+    (code) => `import Queue from 'bull'; import amqp from 'amqplib'; ${EXITING_PUBLISHER}
+      const queue = new Queue('a'), other = new Queue('b');
+      const channel = await (await amqp.connect()).createChannel(); ${code}`,
+    [
+      ["queue.process('publish', publish); queue.process('clean', async () => {});", overlap],
+      ["queue.process('clean', async () => {}); queue.process('publish', publish);", overlap],
+      ["queue.process('publish', publish); queue.process('clean', 0, async () => {});"],
+      ["queue.process('publish', publish); other.process('clean', async () => {});"],
+      ["await channel.prefetch(0); channel.consume('a', publish);", overlap],
+      [`await channel.prefetch(1, false); ${two}`, overlap],
+      [`await channel.prefetch(1, true); ${two}`],
+    ],
+  );
+});
+
+describe('the slots of a NestJS processor', () => {
+  itReports(
+    (decorator) => `import { Process, Processor } from '@nestjs/bull'; ${EXITING_PUBLISHER}
+      @Processor('a') export class Jobs {
+        @Process('publish') async send(job) { await publish(job.data); }
+        ${decorator} async clean() {}
+      }`,
+    [
+      ["@Process('clean')", 'no-concurrent-transactions'],
+      ["@Process({ name: 'clean', concurrency: 0 })"],
+      [''],
+    ],
+  );
 });

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { analyse } from '../../../../../src/analysis/index.js';
 import { sourceOf } from '../../../../harness/source-of.js';
+import { TestProject } from '../../../../harness/linted-project.js';
+import { KAFKAJS } from '../../../../harness/twins.js';
 
 const PRELUDE = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({ brokers: ['b'] });
@@ -58,4 +60,23 @@ export async function second() { const tx = await p.transaction(); }`;
   expect(kindsOf((offset) => offset === text.indexOf('async function second'))).toEqual(
     kindsOf().filter((kind) => kind !== 'left-open'),
   );
+});
+
+it('enters a wrapped handler with a transaction after three that only send', () => {
+  const project = new TestProject({
+    'checked.js': 'export const checked = (action) => async (request) => action(request);',
+    'commands.js': `import { checked } from './checked.js'; ${KAFKAJS} const producer = make();
+      export function install(channel) {
+        channel.handle(checked((record) => producer.send(record)));
+        channel.handle(checked((record) => producer.sendBatch(record)));
+        channel.handle(checked((record) => producer.send({ ...record, acks: -1 })));
+        channel.handle(checked(async (record) => {
+          const tx = await producer.transaction();
+          await tx.send(record).catch(() => tx.send(record));
+          await tx.commit();
+        }));
+      }`,
+  });
+
+  expect(project.lint('commands.js')).toContain('no-transactional-send-retry');
 });

@@ -1,0 +1,40 @@
+import { describe, expect, it } from 'vitest';
+import { messageTextsFrom } from '../../../../harness/reports.js';
+import { KAFKAJS } from '../../../../harness/twins.js';
+
+const consuming = (
+  setting: string,
+  afterCommit: string,
+): string => `${KAFKAJS} import { done } from 'batches';
+  const producer = make(); const consumer = kafka.consumer({ groupId: 'g' });
+  await consumer.run({ autoCommit: false, eachBatchAutoResolve: ${setting}, async eachBatch(payload) {
+    const { batch } = payload;
+    const tx = await producer.transaction();
+    await tx.send({ topic: 'out', messages: batch.messages });
+    const partitions = [{ partition: batch.partition, offset: String(BigInt(batch.lastOffset()) + 1n) }];
+    await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: batch.topic, partitions }] });
+    await tx.commit();
+    ${afterCommit}
+  } });`;
+
+describe('a batch without automatic resolution', () => {
+  it('is reported if nothing resolves it', () => {
+    expect(messageTextsFrom('require-matching-offsets', consuming('false', ''))).toEqual([
+      'Nothing resolves the offsets of a batch, so the consumer fetches it again and its output is committed again. Call `resolveOffset(batch.lastOffset())` after the commit.',
+    ]);
+  });
+
+  it.each([
+    ['true', ''],
+    ['process.env.RESOLVE', ''],
+    ['false', 'payload.resolveOffset(batch.lastOffset());'],
+    [
+      'false',
+      'const { resolveOffset } = payload; batch.messages.forEach(({ offset }) => resolveOffset(offset));',
+    ],
+    ['false', 'consumer.seek({ topic: batch.topic, ...partitions[0] });'],
+    ['false', 'done(payload);'],
+  ])('is accepted with the setting %s and `%s`', (setting, afterCommit) => {
+    expect(messageTextsFrom('require-matching-offsets', consuming(setting, afterCommit))).toEqual([]);
+  });
+});
