@@ -13,6 +13,7 @@ const MESSAGE_IDS = {
   requests: 'requests',
   partitions: 'partitions',
   ticks: 'ticks',
+  stream: 'stream',
   jobs: 'jobs',
   calls: 'calls',
   consumers: 'consumers',
@@ -43,6 +44,7 @@ const ADVICE: Readonly<Record<DetailOf<'concurrent'>, Advice>> = {
   // A concurrency of 1 can keep the overlap: Bull adds up its named processors, and `prefetch(1)` limits
   // neither two consumers together nor one with `noAck`.
   jobs: QUEUE,
+  stream: 'Read the stream with `for await`, and await each transaction inside the loop.',
   partitions:
     'Give each partition a producer with its own transactional id, or consume one partition at a time.',
   calls: 'Await each transaction before you begin the next.',
@@ -66,7 +68,7 @@ const LIMIT_TO_ONE =
 function adviceWithoutTimer({ detail, overlapSetting }: Finding<'concurrent'>): Advice {
   if (overlapSetting === 'timeout') return REMOVE_TIMEOUT;
   if (overlapSetting === 'limiter') return LIMIT_TO_ONE;
-  return ADVICE[detail];
+  return overlapSetting === 'stream' && detail === 'calls' ? ADVICE.stream : ADVICE[detail];
 }
 
 function adviceFor(finding: Finding<'concurrent'>): Advice {
@@ -99,6 +101,11 @@ export const noConcurrentTransactions = createRule({
     },
     ticks: {
       problem: 'The timer can fire while its previous run still has a transaction open on this producer.',
+      help: '{{advice}}',
+    },
+    stream: {
+      problem:
+        'The stream can call its listener again while the previous call still has a transaction open on this producer.',
       help: '{{advice}}',
     },
     jobs: {

@@ -25,13 +25,14 @@ const MESSAGE_IDS = {
 const ITERATION = /^(?:forEach|map|flatMap|filter|some|every|from)$/;
 
 /** Where to put the `await`. `await items.map(async …)` would not wait for the calls in the callback. */
-function howToWait({ node, offender, remote }: Finding): string {
+function howToWait({ node, offender, remote, isAtStream }: Finding): string {
   // `using` drops the promise of its disposer, however that function awaits the call.
   if (node.type === T.VariableDeclaration && node.kind === 'using') {
     return 'Use `Symbol.asyncDispose` and `await using`';
   }
   // The report is at the client's call itself, or at a call into another file.
   if (node === offender || remote) return 'Await it';
+  if (isAtStream) return 'Use a `for await` loop instead, and await each call';
   if (ITERATION.test(calledMethod(node)?.name ?? '')) {
     return 'Use a `for...of` loop instead, and await each call';
   }

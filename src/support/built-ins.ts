@@ -9,7 +9,7 @@
  * error class that starts like a built-in, such as `JSONError`.
  */
 export const COMPUTING_BUILT_INS =
-  /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;
+  /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|Temporal|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:path|crypto|zlib):|util:(?:inspect|format|types|styleText|isDeepStrictEqual)|timers:Timeout)(?![a-z]*Error)/;
 
 /** Whether a global's functions only return a value, and neither change nor store their arguments. */
 export const isValueNamespace = (name: string): boolean =>

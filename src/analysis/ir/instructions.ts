@@ -130,7 +130,8 @@ export type Instruction = { readonly at: Location } & (
       readonly by: Operand;
     }
   | Call
-  | { readonly op: 'await'; readonly to: Register; readonly from: Operand }
+  /** `isOfLoop` is set if `for await` awaits its next element. */
+  | { readonly op: 'await'; readonly to: Register; readonly from: Operand; readonly isOfLoop?: true }
   | { readonly op: 'hasType'; readonly to: Register; readonly from: Operand; readonly type: TypeExpression }
   | { readonly op: 'iterate'; readonly to: Register; readonly from: Operand }
   /** Receives the exception at the start of a `catch` or `finally` block. */

@@ -30,7 +30,10 @@ function lowerNext(
   const body = b.newBlock();
   const to = b.temporary();
   b.end({ op: 'next', iterator, to, body, done, at }, body);
-  const item = node.type === T.ForOfStatement && node.await ? b.value({ op: 'await', from: to, at }) : to;
+  const item =
+    node.type === T.ForOfStatement && node.await
+      ? b.value({ op: 'await', from: to, isOfLoop: true, at })
+      : to;
   for (const name of lexicalNames(node.left)) b.declare(name);
   declareImplicit(b, node.left);
   lowerBinding(b, node.left.type === T.VariableDeclaration ? node.left.declarations[0].id : node.left, item);

@@ -1,6 +1,9 @@
 import { sameNames } from './libraries/library.js';
 
-/* The methods of arrays that take a callback. They apply to unknown receivers too. */
+/*
+ * The methods of arrays, sets and maps that take a callback or another set. Most apply to unknown receivers
+ * too.
+ */
 
 export const ARRAY_SOURCE = `
 function forEach(callback) {
@@ -57,11 +60,47 @@ function reduce(callback, initial) {
   for (const item of this) result = callback(result, item, indexOf(item));
   return result;
 }
+function reduceRight(callback, initial) {
+  return reduce.call(this.toReversed(), callback, initial);
+}
 function entries() {
   return map.call(this, (item, index) => [index, item]);
 }
 function from(items, callback) {
   return isGiven(callback) ? map.call(items, callback) : [...items];
+}
+async function fromAsync(items, callback) {
+  const results = [];
+  for await (const item of items) append(results, isGiven(callback) ? await callback(item, indexOf(item)) : item);
+  return sizedLike(results, items);
+}
+function getOrInsert(key, value) {
+  return getOrInsertComputed.call(this, key, () => value);
+}
+function getOrInsertComputed(key, callback) {
+  if (!this.has(key)) this.set(key, callback(key));
+  return this.get(key);
+}
+function union(other) {
+  return new Set([...this, ...other]);
+}
+function intersection(other) {
+  return filter.call(this, (item) => other.has(item));
+}
+function difference(other) {
+  return filter.call(this, (item) => !other.has(item));
+}
+function symmetricDifference(other) {
+  return union.call(difference.call(this, other), difference.call(other, this));
+}
+function isSubsetOf(other) {
+  return every.call(this, (item) => other.has(item));
+}
+function isSupersetOf(other) {
+  return isSubsetOf.call(other, this);
+}
+function isDisjointFrom(other) {
+  return !some.call(this, (item) => other.has(item));
 }
 `;
 
@@ -76,10 +115,17 @@ export const ARRAY_MODELS: Readonly<Record<string, string>> = {
     'every',
     'reduce',
     'entries',
+    'findLast',
+    'reduceRight',
+    'getOrInsert',
+    'getOrInsertComputed',
   ]),
-  'unknown.findLast': 'findLast',
+  // A set is modelled as a list.
+  ...sameNames('list.', ['union', 'intersection', 'difference', 'symmetricDifference']),
+  ...sameNames('list.', ['isSubsetOf', 'isSupersetOf', 'isDisjointFrom']),
   'table.findIndex': 'findIndex',
   'table.groupBy': 'groupBy',
   'table.forEach': 'forEachEntry',
   'Array.from': 'from',
+  'Array.fromAsync': 'fromAsync',
 };

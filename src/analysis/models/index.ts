@@ -35,6 +35,7 @@ import { LIBRARIES } from './libraries/index.js';
 import type { Library } from './libraries/library.js';
 import { findPatternFunction } from './patterns.js';
 import { PROMISE_MODELS, PROMISE_NATIVES, PROMISE_SOURCE } from './promises.js';
+import { ITERATORS, SEQUENCE_NATIVES, STREAMS } from './sequences.js';
 import { resolveServices, singletonOf } from './services.js';
 import { TABLE_NATIVES } from './tables.js';
 import { findTaxonomyFunction, taxonomyDataOf } from './taxonomy.js';
@@ -42,6 +43,8 @@ import { findTaxonomyFunction, taxonomyDataOf } from './taxonomy.js';
 const SOURCES: readonly Library[] = [
   { source: PROMISE_SOURCE, exports: PROMISE_MODELS },
   { source: ARRAY_SOURCE, exports: ARRAY_MODELS },
+  ITERATORS,
+  STREAMS,
   ...LIBRARIES,
 ];
 
@@ -79,6 +82,7 @@ function find(given: string): Model | undefined {
   return (
     COLLECTION_METHODS.get(key) ??
     PROMISE_NATIVES.get(key) ??
+    SEQUENCE_NATIVES.get(key) ??
     EVENT_NATIVES.get(key) ??
     findStorageMethod(key) ??
     findContainerMethod(key) ??
@@ -114,3 +118,5 @@ export const modelsFor = (settings: Settings): Models => ({
 /** Whether a place is in the model of a package that may make calls wait for each other, as a lock does. */
 export const isLibraryModel = ({ file }: Location): boolean =>
   LIBRARIES.some((library) => !library.isParallel && file === fileOf(library));
+
+export const isStreamModel = ({ file }: Location): boolean => file === fileOf(STREAMS);

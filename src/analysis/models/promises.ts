@@ -80,6 +80,9 @@ async function any(promises) {
   }
   return await first.promise;
 }
+async function attempt(fn, ...args) {
+  return fn(...args);
+}
 function promisify(fn) {
   return function (...args) {
     return new Promise((resolve, reject) => fn.call(this, ...args, (error, value) => (error ? reject(error) : resolve(value))));
@@ -119,13 +122,21 @@ export const PROMISE_MODELS: Readonly<Record<string, string>> = {
   'Promise.allSettled': 'allSettled',
   'Promise.race': 'race',
   'Promise.any': 'any',
+  'Promise.try': 'attempt',
   'Promise.withResolvers': 'withResolvers',
   'util:promisify': 'promisify',
   'bluebird:promisify': 'promisify',
   callOnce: 'callOnce',
   promisified: 'promisified',
-  'timers/promises:setTimeout': 'sleep',
-  'timers/promises:setImmediate': 'immediate',
+  sleep: 'sleep',
+  ...Object.fromEntries(
+    ['timers/promises:', 'timers:promises.'].flatMap((module) => [
+      [`${module}setTimeout`, 'sleep'],
+      [`${module}scheduler.wait`, 'sleep'],
+      [`${module}setImmediate`, 'immediate'],
+      [`${module}scheduler.yield`, 'immediate'],
+    ]),
+  ),
 };
 
 /**

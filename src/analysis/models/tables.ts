@@ -78,6 +78,11 @@ const FUNCTIONS: Readonly<Record<string, Compute>> = {
   Number: (interpreter, call, value) => converted(interpreter, call, 'Number', value),
   String: (interpreter, call, value) => converted(interpreter, call, 'String', value),
   RegExp: (interpreter, { args }) => interpreter.values.term('operator', args, { name: 'regexp' }),
+  // An editor may run the plugin on a Node.js that has no `RegExp.escape`.
+  'RegExp.escape': ({ values }, _, value) => {
+    const text = constantTextOf(value);
+    return text === undefined ? undefined : values.constant(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  },
 };
 
 export const TABLE_NATIVES: ReadonlyMap<string, Native> = new Map([

@@ -78,7 +78,8 @@ function awaiting(
   const name = calledMethod(call)?.name;
   // A call with `.then()` or `.catch()` gets no further guard.
   if (nextInChain(call)) return { change: wait, messageId: 'await' };
-  if (name !== 'map' && name !== 'forEach') {
+  // A stream's `forEach` gives a promise, and `for...of` cannot read a stream.
+  if (context.finding.isAtStream || (name !== 'map' && name !== 'forEach')) {
     return { change: [...wait, ...guardFor(context, call)], messageId: 'await' };
   }
   const change = inTurn(sourceCode, call, isVoid ? place.parent : place);

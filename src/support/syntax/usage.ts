@@ -26,7 +26,19 @@ export function isWritten(written: TSESTree.Node): boolean {
 }
 
 /** The methods that mutate an array, a Set or a Map. */
-const MUTATORS = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);
+const MUTATORS = new Set([
+  'push',
+  'unshift',
+  'add',
+  'set',
+  'getOrInsert',
+  'getOrInsertComputed',
+  'splice',
+  'delete',
+  'clear',
+  'pop',
+  'shift',
+]);
 
 /**
  * Whether the value of an expression is mutated there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`.

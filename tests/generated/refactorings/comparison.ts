@@ -27,8 +27,9 @@ export const programsOneIn = (every: number): string[] =>
     )
     .sort();
 
-export const programAt = (file: string): TSESLint.SourceCode =>
-  sourceOf(readFileSync(path.join(folder, file), 'utf8'), file);
+export const textAt = (file: string): string => readFileSync(path.join(folder, file), 'utf8');
+
+export const programAt = (file: string): TSESLint.SourceCode => sourceOf(textAt(file), file);
 
 const kindsIn = (source: TSESLint.SourceCode, context?: FileContext): string[] =>
   analysisOf(source, context)?.findings.map(({ kind }) => kind) ?? [];

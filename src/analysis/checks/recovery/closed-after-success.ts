@@ -39,7 +39,8 @@ export const closedAfterSuccess: Check = ({ interpreter, report, fates }) => {
   return {
     operation({ operation, invocation }) {
       // A listener of an event such as 'done' or 'exit' may run only once.
-      const repeats = interpreter.entry?.kind !== 'listener';
+      const repeats =
+        interpreter.entry?.kind !== 'listener' && interpreter.entry?.kind !== 'captured-listener';
       if (operation === 'close' && repeats && isInFinally(invocation)) {
         closingInFinally.add(interpreter.entry);
       }

@@ -27,7 +27,19 @@ import { overridesBy } from '../objects/overrides.js';
 import { forgotten } from '../shared-state.js';
 
 /** The methods that change the size of an array, a set or a map. */
-const RESIZING = ['push', 'unshift', 'pop', 'shift', 'splice', 'add', 'set', 'delete', 'clear'];
+const RESIZING = [
+  'push',
+  'unshift',
+  'pop',
+  'shift',
+  'splice',
+  'add',
+  'set',
+  'delete',
+  'clear',
+  'getOrInsert',
+  'getOrInsertComputed',
+];
 
 /** What a function, or one inside of it, assigns. */
 interface Writes {

@@ -10,6 +10,7 @@ import { mark, onCatch } from '../../engine/errors/error-flow.js';
 import type { Invocation, Interpreter } from '../../engine/interpreter.js';
 import { observe } from '../../engine/promises.js';
 import { activationOf, callAndDiscard, register, SIDE_PATH } from '../../models/events.js';
+import { addsDataListener } from '../../models/listener-kinds.js';
 import { clientShape, kindOf, RECORD } from '../api.js';
 import { consumerKind } from '../consumers/consumers.js';
 import { noteHandler } from '../consumers/crashes.js';
@@ -166,7 +167,8 @@ export function registerHandlers(interpreter: Interpreter, event: ClientCall): v
     });
   } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent) {
     // `consumer.on('data', (record) => …)`
-    interpreter.expose(state, second, { kind: 'listener', site, shapes: [RECORD] });
+    const kind = addsDataListener(interpreter, invocation) ? 'data-listener' : 'listener';
+    interpreter.expose(state, second, { kind, site, shapes: [RECORD] });
   } else if (method.record === 'counted' && args.length === 1 && isCallable(first)) {
     // `consumer.consume((error, record) => …)`
     interpreter.expose(state, first, { kind: 'listener', site, shapes: [undefined, RECORD] });

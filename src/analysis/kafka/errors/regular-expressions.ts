@@ -15,8 +15,8 @@ type Search = (text: string) => number;
  */
 const PLAIN = /^[\w^$|: -]*(?:\((?:\?:)?[\w^$|: -]*\)[\w^$|: -]*)?$/;
 
-/** What RE2 accepts with another meaning than JavaScript: some escapes, POSIX classes and `(?i)`. */
-const AMBIGUOUS = /\\[aACEpPQz]|\[:|\(\?[a-zA-Z-]/;
+/** What RE2 accepts with another meaning than JavaScript: some escapes, and POSIX classes. */
+const AMBIGUOUS = /\\[aACEpPQz]|\[:/;
 
 /**
  * The most characters that a pattern may have once its counted repetitions, such as `{3}`, are written out.

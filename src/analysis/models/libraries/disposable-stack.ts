@@ -1,6 +1,6 @@
 import type { Library } from './library.js';
 
-/** The built-in stack that `await using` disposes of, as in `stack.defer(() => producer.disconnect())`. */
+/** The built-in stacks that `using` disposes of, as in `stack.defer(() => producer.disconnect())`. */
 export const DISPOSABLE_STACK: Library = {
   source: `
 class Stack {
@@ -27,8 +27,14 @@ class Stack {
   [Symbol.asyncDispose]() {
     return this.disposeAsync();
   }
+  dispose() {
+    for (const dispose of this.move().$disposers) dispose();
+  }
+  [Symbol.dispose]() {
+    this.dispose();
+  }
 }
 `,
-  exports: { AsyncDisposableStack: 'Stack' },
+  exports: { AsyncDisposableStack: 'Stack', DisposableStack: 'Stack' },
   isParallel: true,
 };

@@ -6,8 +6,8 @@ const ASSERT = ['assert:', 'assert/strict:'];
 export const NODE: Library = {
   source: `
 // The emitter does not escape: waiting for an event of a producer does nothing to its transaction.
-async function once() {
-  return await unknown();
+async function once(emitter) {
+  return await (exportNameOf(emitter) === 'AbortSignal.timeout()' ? sleep() : unknown());
 }
 function ok(value, message) {
   if (!value) throw new Error(message);
@@ -18,6 +18,7 @@ function fail(message) {
 `,
   exports: {
     'events:once': 'once',
+    'util:aborted': 'once',
     'assert:strict.fail': 'fail',
     ...Object.fromEntries(
       ASSERT.flatMap((module) => [

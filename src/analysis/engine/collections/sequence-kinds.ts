@@ -1,0 +1,80 @@
+/* Tells streams and iterators from arrays. All three have methods such as `map` and `forEach`. */
+import { libraryNameOf, ownersOf, shapeOf, type Value } from '../../domain/values.js';
+import { calleeNameOf } from '../../ir/uses.js';
+import type { Node } from '../../project/references.js';
+import { irNodesIn } from '../calls/reached-code.js';
+import { isRelevant } from '../calls/relevant-calls.js';
+import type { Interpreter, Invocation, Model } from '../interpreter.js';
+import { onlyValueOf } from './batches.js';
+import { lazySequenceOf, type SequenceKind } from './lazy-sequences.js';
+
+/** The helpers that give another stream or iterator, and those that read one to its end. */
+const LAZY_HELPER = /^(?:map|flatMap|filter|take|drop)$/;
+const FINAL_HELPER = /^(?:forEach|reduce|some|every|find|toArray)$/;
+
+/** Library names such as `stream:Readable.from()` and `fs:createReadStream().pipe()`. */
+const NODE_STREAM = /^(?:stream:[\w.]+|fs:(?:create)?ReadStream)\(\)(?:\.(?:pipe|compose|setEncoding)\(\))*$/;
+
+/** Whether a value is known to be a stream of Node.js, or a client's stream of records. */
+export function isStream({ host }: Interpreter, value: Value): boolean {
+  const shape = shapeOf(value);
+  if (shape?.is === 'client') return host.itemShape(shape) !== undefined;
+  return NODE_STREAM.test(libraryNameOf(value) ?? '');
+}
+
+/** Whether an unknown value has an array's type or origin, as `text.split()` and `batch.messages` have. */
+const isKnownArray = ({ values }: Interpreter, value: Value): boolean =>
+  value.kind !== 'term' ||
+  value.shape?.is === 'list' ||
+  ['built-in', 'method', 'part'].includes(value.op) ||
+  values.isFieldRead(value, 'length') ||
+  ownersOf(value).some((owner) => shapeOf(owner)?.is === 'client');
+
+/** Whether a chain of helpers ends in an awaited call of a method. An array's would give no promise. */
+function endsInAwaited(method: string, node: Node): boolean {
+  const { code, users } = node;
+  if (code.op !== 'call') return false;
+  if (calleeNameOf(code) === method) return code.isAwaited;
+  const isNextInChain = (user: Node): boolean =>
+    user.code.op === 'call' && user.sources.get(user.code.receiver) === node;
+  return (
+    LAZY_HELPER.test(calleeNameOf(code)) &&
+    users.filter(isNextInChain).some((next) => endsInAwaited(method, next))
+  );
+}
+
+/** Whether code gives an iterator, as `orders.values()`, `Iterator.from(orders)` and a generator do. */
+function givesIterator(node: Node | undefined, seen = new Set<Node>()): boolean {
+  if (!node || seen.has(node)) return false;
+  seen.add(node);
+  const { code, sources, module } = node;
+  if (code.op === 'read') return givesIterator(onlyValueOf(code.variable, node), seen);
+  if (code.op !== 'call') return false;
+  const name = calleeNameOf(code);
+  if (LAZY_HELPER.test(name)) return givesIterator(sources.get(code.receiver), seen);
+  if (/^(?:values|keys|entries)$/.test(name)) return code.args.length === 0; // not `Object.values(orders)`
+  return code.path[0] === 'Iterator' || module.functions.some((fn) => fn.isGenerator && fn.name === name);
+}
+
+function sequenceKindOf(interpreter: Interpreter, call: Invocation): SequenceKind | undefined {
+  const { state, receiver, args, frame, code } = call;
+  const lazy = lazySequenceOf(state, receiver);
+  if (lazy) return lazy.kind;
+  if (isStream(interpreter, receiver)) return 'stream';
+
+  const node = frame && irNodesIn(interpreter, frame.closure.fn).find((other) => other.code === code);
+  if (!node || state.get(receiver)?.kind === 'record') return undefined;
+  const mayBeStream = !isKnownArray(interpreter, receiver);
+  // When a callback runs matters only if it may perform an operation, or if a later one in the chain may.
+  const mayOperate = args.some((arg) => isRelevant(interpreter, arg));
+  if (mayOperate && givesIterator(node.sources.get(code?.receiver))) return 'iterator';
+  const isAwaited = endsInAwaited('forEach', node) || (mayOperate && endsInAwaited('toArray', node));
+  return mayBeStream && isAwaited ? 'stream' : undefined;
+}
+
+/** The model of a method, if it is a helper of a stream or an iterator. */
+export function helperOf(interpreter: Interpreter, call: Invocation, name: string): Model | undefined {
+  const kind =
+    LAZY_HELPER.test(name) || FINAL_HELPER.test(name) ? sequenceKindOf(interpreter, call) : undefined;
+  return kind && (interpreter.models.find(`${kind}.${name}`) ?? interpreter.models.find(`unknown.${name}`));
+}

@@ -1,0 +1,49 @@
+/* The emitters of Node.js that call a listener in a way of their own. */
+import { objectsInChainOf } from '../domain/prototypes.js';
+import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
+import { functionsIn, mayReach } from '../engine/calls/reached-code.js';
+import { isStream } from '../engine/collections/sequence-kinds.js';
+import type { Interpreter, Invocation } from '../engine/interpreter.js';
+import { calleeNameOf, instructionsOf } from '../ir/uses.js';
+import { constantKeyOf } from '../project/references.js';
+import { optionOf } from './intrinsics.js';
+
+const OPTION = 'captureRejections';
+
+/** Whether an event is a stream's `data`, or readline's `line` for a stream such as a file's. */
+function isEventOfElements(interpreter: Interpreter, { state, receiver, args }: Invocation): boolean {
+  const event = constantTextOf(args[0]);
+  if (event === 'data') return isStream(interpreter, receiver);
+  if (event !== 'line' || !libraryNameOf(receiver)?.startsWith('readline')) return false;
+  return isStream(interpreter, optionOf(interpreter, state, receiver, interpreter.values.constant('input')));
+}
+
+/** Whether a call such as `stream.on('data', listener)` adds a listener whose calls can overlap. */
+export function addsDataListener(interpreter: Interpreter, call: Invocation): boolean {
+  if (!isEventOfElements(interpreter, call)) return false;
+  // `stream.pause(); await publish(record); stream.resume();` holds the next element back.
+  return !mayReach(
+    interpreter,
+    call.args.flatMap(functionsIn),
+    ({ code }) => code.op === 'call' && calleeNameOf(code) === 'pause',
+  );
+}
+
+/** Whether the receiver of a call such as `on()` passes its listeners' rejections to its `error` event. */
+export function capturesRejections(interpreter: Interpreter, call: Invocation): boolean {
+  const { state, receiver } = call;
+  const { values, project } = interpreter;
+  const option = optionOf(interpreter, state, receiver, values.constant(OPTION));
+  if (option.kind === 'constant' && typeof option.value === 'boolean') return option.value;
+  // `EventEmitter.captureRejections = true`
+  const stores = instructionsOf(project.linted.functions, 'store');
+  if (stores.some(({ key }) => constantKeyOf(key) === OPTION)) return true;
+
+  // `super({ captureRejections: true })`
+  const constructors = [...objectsInChainOf(state, receiver)].flatMap(
+    ({ fields }): Value | [] => fields.get('constructor') ?? [],
+  );
+  return instructionsOf(constructors.flatMap(functionsIn), 'object').some(({ properties }) =>
+    properties.some(({ key }) => constantKeyOf(key) === OPTION),
+  );
+}

@@ -1,0 +1,128 @@
+import { describe, expect, it } from 'vitest';
+import { messagesOf } from '../../../harness/lint.js';
+import { EXITING_PUBLISHER, itReports } from '../../../harness/programs/publishing.js';
+import { messageTextsOf } from '../../../harness/reports.js';
+
+const OVERLAP = 'no-concurrent-transactions';
+const PARALLEL = 'no-parallel-sends';
+const FLOATING = 'no-floating-transaction-call';
+
+const program = (code: string): string => `import { Readable } from 'node:stream';
+  import { pipeline } from 'node:stream/promises';
+  import { createReadStream } from 'node:fs';
+  import { createInterface } from 'node:readline';
+  import { parse, rows } from 'rows';
+  ${EXITING_PUBLISHER}
+  function* pages(records) { yield* records; }
+  export async function run(records, list: string[], other) { const stream = Readable.from(records); ${code} }`;
+
+const inTransaction = (code: string): string =>
+  program(`await transact(async (tx) => { const send = (record) => tx.send(record); ${code} });`);
+
+describe('transactions in the helpers of a stream', () => {
+  itReports(program, [
+    ['await stream.forEach(publish);'],
+    ['await stream.forEach(publish, { concurrency: 1 });'],
+    ['await stream.forEach(publish, other);'],
+    ['await stream.forEach(publish, { concurrency: 4 });', OVERLAP],
+    ['await stream.map(publish).toArray();'],
+    ['await stream.map(publish, { concurrency: 4 }).toArray();', OVERLAP],
+    ['for await (const id of stream.map(publish)) console.log(id);'],
+    ['for await (const id of stream.map(publish, { concurrency: 2 })) console.log(id);', OVERLAP],
+    ['await stream.map(parse).filter(Boolean).take(9).forEach(publish);'],
+    ['await stream.map(parse).drop(1).forEach(publish, { concurrency: 4 });', OVERLAP],
+    ['await stream.flatMap(async (record) => [await publish(record)]).toArray();'],
+    ['await stream.reduce(async (count, record) => { await publish(record); return count + 1; }, 0);'],
+    ['await stream.every(async (record) => { await publish(record); return true; });'],
+    ['await pipeline(stream.map(publish), other);'],
+    ["await createReadStream('a').pipe(parse()).forEach(publish);"],
+    ['await other.forEach(publish);'],
+    ['await other.map(publish).toArray();'],
+    ['await other.map((record) => parse(record)).forEach(publish);'],
+    ['await other.forEach(publish, { concurrency: 4 });', OVERLAP],
+    ['await list.forEach((record) => publish(record));', OVERLAP],
+    ['await JSON.parse(other).forEach((record) => publish(record));', OVERLAP],
+    ['if (other.length > 0) await other.forEach((record) => publish(record));', OVERLAP],
+    ['other.forEach((record) => publish(record));', OVERLAP],
+  ]);
+});
+
+describe('transactions in the helpers of an iterator', () => {
+  itReports(program, [
+    ['for await (const id of list.values().map(publish)) console.log(id);'],
+    ['for (const done of Iterator.from(records).map(publish)) await done;'],
+    ['for (const done of pages(records).map(parse).filter(Boolean).map(publish)) await done;'],
+    ['const all = records.values(); for await (const id of all.take(5).map(publish)) console.log(id);'],
+    ['await Array.fromAsync(list.values().map(publish));'],
+    ['await Readable.from(list.values().map(publish)).toArray();'],
+    ['for await (const id of list.map(publish)) console.log(id);', OVERLAP],
+    ['for await (const id of Object.values(other).map(publish)) console.log(id);', OVERLAP],
+    ['await Promise.all(list.values().map(publish));', OVERLAP],
+    ['await Promise.all([...list.values().map(publish)]);', OVERLAP],
+    ['await Promise.all(Array.from(list.values().map(publish)));', OVERLAP],
+    ['await Promise.all(list.values().map(publish).toArray());', OVERLAP],
+    ['list.values().forEach((record) => publish(record));', OVERLAP],
+  ]);
+});
+
+describe('sends in the helpers', () => {
+  itReports(inTransaction, [
+    ['await stream.forEach(send);'],
+    ['await stream.map(send).toArray();'],
+    ['stream.forEach(send);', FLOATING],
+    ['await stream.forEach(send, { concurrency: 4 });', PARALLEL],
+    ['await stream.forEach(send).catch(console.error);', 'no-commit-after-failed-send'],
+    ['for await (const sent of list.values().map(send)) console.log(sent);'],
+    [
+      'for (const sent of list.values().map(send)) await sent.catch(console.error);',
+      'no-commit-after-failed-send',
+    ],
+    ['await Promise.all(list.values().map(send));', PARALLEL],
+    ['await Promise.all(new Map(records).values().map(send).toArray());', PARALLEL],
+    ['await Array.fromAsync(records, send);'],
+    ['await Array.fromAsync(list.map(send));', PARALLEL],
+    [
+      'const all = []; for await (const row of rows()) all.push(send(row)); await Promise.all(all);',
+      PARALLEL,
+    ],
+  ]);
+});
+
+describe('work that a loop or a listener starts', () => {
+  const lines = "createInterface({ input: createReadStream('a') })";
+
+  itReports(program, [
+    ['for await (const row of rows()) await publish(row);'],
+    ['for await (const row of rows()) void publish(row);', OVERLAP],
+    ["stream.on('data', publish);", OVERLAP],
+    ["stream.once('data', publish);"],
+    ["stream.on('data', async (row) => { stream.pause(); await publish(row); stream.resume(); });"],
+    ["let tail = Promise.resolve(); stream.on('data', (row) => { tail = tail.then(() => publish(row)); });"],
+    ["other.on('data', publish);"],
+    [`${lines}.on('line', publish);`, OVERLAP],
+    ["createInterface({ input: process.stdin }).on('line', publish);"],
+  ]);
+
+  it.each([
+    [
+      "stream.on('data', publish);",
+      'The stream can call its listener again while the previous call still has a transaction open on this producer.',
+    ],
+    [
+      'await stream.forEach(publish, { concurrency: 4 });',
+      'Concurrent calls share this producer, which allows one open transaction at a time.',
+    ],
+  ])('advises `for await` in place of %s', (code, problem) => {
+    expect(messageTextsOf(program(code))).toEqual([
+      `${problem} Read the stream with \`for await\`, and await each transaction inside the loop.`,
+    ]);
+  });
+});
+
+it("awaits a stream's `forEach`, and does not turn it into `for...of`", () => {
+  const code = inTransaction('stream.forEach(async (record) => { await tx.send(record); });');
+  const [report] = messagesOf(code, 'program.ts');
+
+  expect(report?.message).toContain('Use a `for await` loop instead, and await each call before committing.');
+  expect(report?.suggestions?.map(({ fix }) => fix.text)).toEqual(['await ']);
+});
