@@ -1,19 +1,22 @@
-// What Confluent's KafkaJS API has changed in 1.11. `npm run test:broker -- --extra-clients` has the release
-// before, `--newest-clients` one after.
+// What Confluent's KafkaJS API has changed in 1.11, on the oldest supported release and on the latest.
 
 import type { KafkaJS } from '@confluentinc/kafka-javascript';
 import { describe, expect, it } from 'vitest';
 import { profileOf } from '../../../src/clients/index.js';
 import { classesOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.js';
-import { clientsOf, requireExtra } from './clients/index.js';
+import { confluentClient } from './clients/confluent.js';
+import { requireExtra } from './clients/index.js';
 import { succeeds } from './harness/recovery.js';
 import { Scenario } from './harness/scenario.js';
 import { signal } from '../../harness/wait.js';
 
 describe.concurrent('on a real broker', { retry: 2 }, () => {
-  for (const client of clientsOf('confluent')) {
-    const { KafkaJS: api } = requireExtra()(client.specifier) as { KafkaJS: object };
-    const hasSerializers = 'SerializationError' in api;
+  describe.each([
+    ['confluent-oldest', false],
+    ['@confluentinc/kafka-javascript', true],
+  ])('%s', (name, hasSerializers) => {
+    const { KafkaJS: api } = requireExtra()(name) as { KafkaJS: typeof KafkaJS };
+    const client = confluentClient(name, api);
 
     it('Confluent rejects connect() for a denied transactional id as the profile says', () =>
       Scenario.run({}, async (scenario) => {
@@ -62,5 +65,5 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
         expect(outcome).toEqual({ isSent: false, delivered: [] });
       },
     );
-  }
+  });
 });
