@@ -20,6 +20,7 @@ import {
   REFRESH_RETRIABLE,
   RETRIABLE,
 } from './error-codes.js';
+import { watchingForBlock } from './blocked-calls.js';
 import { resuming } from './resuming.js';
 import { withSnapshot } from './snapshot.js';
 
@@ -43,7 +44,11 @@ export function createTransactionRunner(
 ): TransactionRunner {
   const { operationTimeout = 15_000 } = options;
   checkRange('operationTimeout', operationTimeout);
-  return createRunner(createProducer, (producer) => adapt(producer, operationTimeout / 5000), options);
+  return createRunner(
+    createProducer,
+    (producer) => adapt(producer, operationTimeout / CLIENT_TIMEOUT),
+    options,
+  );
 }
 
 function adapt(producer: Producer, attempts: number): Adapter<Methods> {
@@ -61,7 +66,9 @@ function adapt(producer: Producer, attempts: number): Adapter<Methods> {
           ),
           // librdkafka refuses overlapping calls.
           sendOffsets: withSnapshot((offsets) =>
-            calls.start('sendOffsets', () => transaction.sendOffsets(offsets)),
+            calls.start('sendOffsets', () =>
+              watchingForBlock(calls, CLIENT_TIMEOUT, () => transaction.sendOffsets(offsets)),
+            ),
           ),
         },
         commit: () => resuming(() => transaction.commit(), isTimeOut, attempts),
@@ -77,6 +84,8 @@ function adapt(producer: Producer, attempts: number): Adapter<Methods> {
   };
 }
 
+/** The milliseconds that the client gives each `sendOffsets`, commit and abort. */
+const CLIENT_TIMEOUT = 5000;
 const TIMED_OUT = -185;
 
 const codeOf = (error: unknown): number => (error as { code?: number } | undefined)?.code ?? 0;

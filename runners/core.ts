@@ -106,6 +106,11 @@ export class Calls {
   running = 0;
   hasStarted = false;
   isOpen = true;
+  readonly deadline: Deadline;
+
+  constructor(deadline: Deadline) {
+    this.deadline = deadline;
+  }
 
   admit(): void {
     if (!this.isOpen) throw new Error('The transaction was used after its work had ended');
@@ -145,9 +150,14 @@ type Deadline = ReturnType<typeof startDeadline>;
 function startDeadline(timeout: number, signal: Signal | undefined) {
   let reject: (reason: unknown) => void;
   const cancelled = new Promise<never>((_, rejectCall) => (reject = rejectCall));
+  let isCancelled = false;
+  const cancelWith = (reason: unknown) => {
+    isCancelled = true;
+    reject(reason);
+  };
   const cancel = () => {
     const message = `The transaction did not reach its commit within ${timeout} ms`;
-    reject(signal?.aborted ? signal.reason : namedError('TimeoutError', message));
+    cancelWith(signal?.aborted ? signal.reason : namedError('TimeoutError', message));
   };
   const cancels = (signal && cancelsOf.get(signal)) ?? new Set<() => void>();
   signal?.addEventListener('abort', onAbort);
@@ -157,6 +167,8 @@ function startDeadline(timeout: number, signal: Signal | undefined) {
   return {
     due: Date.now() + timeout,
     cancel,
+    cancelWith,
+    isCancelled: () => isCancelled,
     /** Rejects if the call is cancelled, now or before `value` settles. */
     race: <T>(value: T | Promise<T>): Promise<T> => Promise.race([cancelled, value]),
     stop() {
@@ -224,7 +236,7 @@ export function createRunner<P, Methods>(
 
   async function transact<T>(work: WorkWith<Methods, T>, deadline: Deadline): Promise<T> {
     await deadline.race(undefined);
-    const calls = new Calls();
+    const calls = new Calls(deadline);
     const transaction = await begin(calls);
     const result = deadline.race(undefined).then(() => deadline.race(work(transaction.methods)));
     await errorOf(() => result);

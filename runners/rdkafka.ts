@@ -21,6 +21,7 @@ import {
   REFRESH_RETRIABLE,
   RETRIABLE,
 } from './error-codes.js';
+import { watchingForBlock } from './blocked-calls.js';
 import { resuming } from './resuming.js';
 import { withSnapshot } from './snapshot.js';
 
@@ -55,12 +56,10 @@ export function createTransactionRunner(
 }
 
 function adapt(producer: Producer, timeout: number): Adapter<Transaction> {
+  const isResumable = (error: unknown) => (error as LibrdKafkaError).isRetriable;
   /** Gives a call its time-out, and repeats it while librdkafka says that it can be resumed. */
   const timed = (call: (timeout: number, callback: (error: LibrdKafkaError) => void) => void) =>
-    resuming(
-      () => promisify(call)(timeout),
-      (error) => (error as LibrdKafkaError).isRetriable,
-    );
+    resuming(() => promisify(call)(timeout), isResumable);
 
   return {
     async connect() {
@@ -83,9 +82,10 @@ function adapt(producer: Producer, timeout: number): Adapter<Transaction> {
           // librdkafka refuses overlapping calls.
           sendOffsets: withSnapshot((offsets, consumer) =>
             calls.start('sendOffsets', async () => {
-              await timed((...args) => {
-                producer.sendOffsetsToTransaction(offsets, consumer, ...args);
+              const send = promisify((callback: (error: LibrdKafkaError) => void) => {
+                producer.sendOffsetsToTransaction(offsets, consumer, timeout, callback);
               });
+              await resuming(() => watchingForBlock(calls, timeout, send), isResumable);
             }),
           ),
         },

@@ -82,7 +82,7 @@ jobs:
           java-version: 25
       - run: npm ci
       - run: npm run test:hosts
-      - run: npm run test:broker -- fixes correct-programs outbox
+      - run: npm run test:broker -- fixes correct-programs outbox coordinator-restart graceful-shutdown
       - run: npm run prove
       - run: npm run demo
 
@@ -117,6 +117,7 @@ jobs:
           java-version: 25
       - run: npm ci
       - run: npm run test:broker -- --extra-clients
+      - run: PROVE=all npm run test:broker -- --extra-clients coordinator-restart
 
   tests:
     runs-on: ubuntu-latest

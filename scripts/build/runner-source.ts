@@ -10,7 +10,7 @@ export const RUNNER_CLIENTS = ['kafkajs', 'confluent', 'rdkafka', 'platformatic'
 export type RunnerClient = (typeof RUNNER_CLIENTS)[number];
 
 /** An import or re-export of another module of runners/. */
-const LINK = /^(import|export) \{([^}]*)\} from '\.\/([\w-]+)\.js';\n/gm;
+const LINK = /^(import|export)(?: type)? \{([^}]*)\} from '\.\/([\w-]+)\.js';\n/gm;
 const PACKAGE_IMPORT = /^import [^;]*;\n/gm;
 /** How the core refers to a function of the adapter. */
 const AMBIENT = /^\/\*\*.*\*\/\ndeclare function .*\n\n/gm;
@@ -36,6 +36,7 @@ export function runnerSource(client: RunnerClient): string {
     .filter((link) => link !== codes)
     .map(({ module }) =>
       read(module)[1]
+        .replaceAll(LINK, '')
         .replaceAll(AMBIENT, '')
         .replaceAll(/^export ((?:async )?\w+ (\w+))/gm, (all, declaration: string, name: string) =>
           exported.includes(name) ? all : declaration,

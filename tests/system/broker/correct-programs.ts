@@ -24,15 +24,16 @@ export const recipeFor = ({ profile }: TestClient, name: RecipeName): Program =>
   code: recipeSource(profile as RunnerClient, name),
 });
 
-/** A recipe as JavaScript that imports the client's real package. */
-export async function printedRecipe(
-  client: TestClient,
-  name: RecipeName,
-  form: 'js' | 'cjs',
-): Promise<string> {
-  const specifier = client.name.startsWith('Confluent') ? '@confluentinc/kafka-javascript' : client.specifier;
-  return (await moduleFormsOf(recipeFor(client, name).code))[form].replace(client.specifier, specifier);
-}
+/** Makes a program import the client's real package: Confluent's has the API of node-rdkafka too. */
+export const withRealPackage = ({ name, specifier }: TestClient, code: string): string =>
+  name.startsWith('Confluent') ? code.replace(specifier, '@confluentinc/kafka-javascript') : code;
+
+/** A program of the docs as JavaScript that imports the client's real package. */
+export const printedProgram = async (client: TestClient, code: string, form: 'js' | 'cjs'): Promise<string> =>
+  withRealPackage(client, (await moduleFormsOf(code))[form]);
+
+export const printedRecipe = (client: TestClient, name: RecipeName, form: 'js' | 'cjs'): Promise<string> =>
+  printedProgram(client, recipeFor(client, name).code, form);
 
 export const runnerProgramsFor = (client: TestClient, heading: string): Program[] =>
   blocksUnder(readDocument('docs/runner.md'), heading).filter((block) => usesClient(block, client));

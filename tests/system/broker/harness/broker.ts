@@ -11,7 +11,7 @@ import { kafkaClassPath } from './kafka-jars.js';
 import { HOST } from './proxy.js';
 import { eventually } from '../../../harness/wait.js';
 
-/** One Apache Kafka node, broker and controller, on loopback. */
+/** One Apache Kafka node on loopback. */
 export interface Broker {
   readonly port: number;
   /** Ends the process as a crash would, or with SIGTERM in order, and keeps its data. */
@@ -48,24 +48,29 @@ const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 interface Node {
   readonly id: number;
   readonly port: number;
-  readonly controllerPort: number;
+  /** Undefined if the node is only a broker. */
+  readonly controllerPort: number | undefined;
 }
 
+const votersAmong = (nodes: readonly Node[]): string[] =>
+  nodes.flatMap(({ id, controllerPort }) => (controllerPort ? `${id}@${HOST}:${controllerPort}` : []));
+
 const properties = (folder: string, { id, port, controllerPort }: Node, nodes: readonly Node[]): string => `
-process.roles=broker,controller
+process.roles=broker${controllerPort ? ',controller' : ''}
 node.id=${id}
-controller.quorum.voters=${nodes.map((node) => `${node.id}@${HOST}:${node.controllerPort}`).join()}
+controller.quorum.voters=${votersAmong(nodes).join()}
 controller.listener.names=CONTROLLER
-listeners=PLAINTEXT://${HOST}:${port},CONTROLLER://${HOST}:${controllerPort}
+listeners=PLAINTEXT://${HOST}:${port}${controllerPort ? `,CONTROLLER://${HOST}:${controllerPort}` : ''}
 advertised.listeners=PLAINTEXT://${HOST}:${port}
 log.dirs=${path.join(folder, 'data').replaceAll('\\', '/')}
 auto.create.topics.enable=true
+default.replication.factor=${nodes.length}
 offsets.topic.num.partitions=1
 offsets.topic.replication.factor=${nodes.length}
 transaction.state.log.num.partitions=1
 transaction.state.log.replication.factor=${nodes.length}
-transaction.state.log.min.isr=${Math.min(nodes.length, 2)}
-min.insync.replicas=${Math.min(nodes.length, 2)}
+transaction.state.log.min.isr=${Math.ceil(nodes.length / 2)}
+min.insync.replicas=${Math.ceil(nodes.length / 2)}
 transaction.abort.timed.out.transaction.cleanup.interval.ms=500
 group.initial.rebalance.delay.ms=0
 log.index.size.max.bytes=4096
@@ -136,13 +141,14 @@ async function startNode(node: Node, nodes: readonly Node[], clusterId: string):
 }
 
 /** Starts up to three brokers on free ports, with their data in temporary folders. Their ids count from 1. */
-export async function startBrokers(count: 1 | 3): Promise<Broker[]> {
+export async function startBrokers(count: 1 | 2 | 3): Promise<Broker[]> {
   const clusterId = `A${randomBytes(16).toString('base64url').slice(1)}`;
   const nodes = await Promise.all(
     Array.from({ length: count }, async (_, index) => ({
       id: index + 1,
       port: await freePort(20_000 + 1500 * index),
-      controllerPort: await freePort(25_000 + 1500 * index),
+      // Two controllers would have no majority while one of them restarts.
+      controllerPort: count === 2 && index === 1 ? undefined : await freePort(25_000 + 1500 * index),
     })),
   );
   return Promise.all(nodes.map((node) => startNode(node, nodes, clusterId)));

@@ -70,6 +70,19 @@ export class Cluster {
     return topics.flatMap(({ partitions }) => partitions);
   }
 
+  /** Reassigns a partition, and waits until exactly these replicas are in sync. Its leader stays if it can. */
+  async assignReplicas(topic: string, partition: number, replicas: number[]): Promise<void> {
+    await this.administer((admin) =>
+      admin.alterPartitionReassignments({
+        topics: [{ topic, partitionAssignment: [{ partition, replicas }] }],
+      }),
+    );
+    await waitUntil(`${topic}-${partition} is on the brokers ${replicas.join()}`, async () => {
+      const state = (await this.partitionsOf(topic)).find(({ partitionId }) => partitionId === partition);
+      return state?.isr.length === replicas.length && replicas.every((id) => state.isr.includes(id));
+    });
+  }
+
   /** Reassigns a partition to the brokers that do not lead it, and waits for the new leader. */
   async moveLeader(topic: string, partition: number, brokerIds: readonly number[]): Promise<void> {
     const leader = async () =>

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENT_PACKAGES } from '../clients/index.js';
 import { withScenarioNames } from './program.js';
 import type { Application } from './scenario.js';
@@ -53,4 +54,29 @@ export function startProcess(
       return child.exitCode;
     },
   };
+}
+
+export interface SupervisedProcess {
+  /** The exit code of each run that has ended; null if a signal has ended it. */
+  readonly exitCodes: readonly (number | null)[];
+  /** What all runs have written to stderr. */
+  log(): string;
+}
+
+/** Like `startProcess`, but starts the program again a second after each end, until its scenario ends. */
+export function superviseProcess(...args: Parameters<typeof startProcess>): SupervisedProcess {
+  const [application] = args;
+  const runs: Process[] = [];
+  const exitCodes: (number | null)[] = [];
+  async function keepRunning(): Promise<void> {
+    while (!application.hasExited) {
+      const run = startProcess(...args);
+      runs.push(run);
+      await run.closed;
+      exitCodes.push(await run.exitCode());
+      await sleep(1000);
+    }
+  }
+  void keepRunning();
+  return { exitCodes, log: () => runs.map((run) => run.log()).join('') };
 }

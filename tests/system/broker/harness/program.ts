@@ -57,8 +57,8 @@ export const withScenarioNames = (code: string, { address, scenario }: Applicati
     .replaceAll(/(?<=['`])(?:orders|payments)\b/g, (name) => scenario.name(name));
 
 /**
- * Evaluates a program as part of an application, and returns its exports. `process.exit` ends that
- * application only.
+ * Evaluates a program as part of an application, and returns its exports. `process.exit` and
+ * `process.abort` end that application only.
  */
 export async function loadProgram(
   application: Application,
@@ -67,6 +67,9 @@ export async function loadProgram(
 ): Promise<Record<string, unknown>> {
   const text = withScenarioNames(compile(program), application);
   const silent = (): void => undefined;
+  const exit = (): void => {
+    application.exit();
+  };
   const exports = {};
   await new AsyncFunction('exports', 'require', 'process', 'console', text)(
     exports,
@@ -77,9 +80,8 @@ export async function loadProgram(
     {
       env: { POD_NAME: application.instance },
       once: application.signals.once.bind(application.signals),
-      exit: () => {
-        application.exit();
-      },
+      exit,
+      abort: exit,
     },
     { log: silent, info: silent, warn: silent, error: silent },
   );
