@@ -53,6 +53,24 @@ describe.concurrent.each(CLIENTS)('a process with $name', { retry: 2 }, (client)
       expect(await scenario.delivered()).toEqual(['a', 'b']);
     }));
 
+  // Platformatic's default `retryDelay` would add a second to most transactions.
+  it.runIf(client.profile === 'platformatic')('commits a backlog without a pause after each record', () =>
+    Scenario.run({ output: 'payments' }, async (scenario) => {
+      const commitTimes: number[] = [];
+      scenario.intercept = (api) => {
+        if (api === 'EndTxn') commitTimes.push(performance.now());
+        return undefined;
+      };
+      await scenario.cluster.write(scenario.name('orders'), Array<string>(12).fill('a'));
+      const code = `${await printedRecipe(client, 'consumer', 'js')}\nrun();`;
+      startProcess(await scenario.startApplication(), 'main.mjs', { 'main.mjs': code });
+      await waitUntil('the backlog is committed', () => commitTimes.length >= 12);
+      const gaps = commitTimes.slice(1).map((time, index) => time - (commitTimes[index] as number));
+
+      expect(gaps.filter((gap) => gap >= 1000).length).toBeLessThan(4);
+    }),
+  );
+
   it('consumes with the consumer recipe, and exits with 1 when it is fenced', () =>
     Scenario.run({ output: 'payments' }, async (scenario) => {
       const { cluster } = scenario;
