@@ -6,6 +6,7 @@
 import { profileOf } from '../clients/index.js';
 import { guardedAbort } from '../fixes/rules/no-unguarded-abort.js';
 import { createRule } from './create-rule.js';
+import { REPEAT_COMMIT, shouldRepeatCommit } from './messages/recovery-advice.js';
 
 export const noUnguardedAbort = createRule({
   name: 'no-unguarded-abort',
@@ -19,17 +20,22 @@ export const noUnguardedAbort = createRule({
   messages: {
     unguarded: {
       problem: 'If this abort fails, its error replaces the original error from {{place}}.',
-      help: "Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
+      help: "{{firstStep}}Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
     },
     unguardedJava: {
       problem: 'If this abort fails, its error replaces the original error from {{place}}.',
-      help: "Catch the abort's error and throw both in an AggregateError, so that the caller learns that the abort has failed.",
+      help: "{{firstStep}}Catch the abort's error and throw both in an AggregateError, so that the caller learns that the abort has failed.",
     },
   },
   fixes: ['guard', 'throwBoth'],
   kinds: ['unguarded-abort'],
-  message: ({ client }) => ({
-    messageId: profileOf(client).behaviour.followsKipHandling ? 'unguardedJava' : 'unguarded',
+  message: (finding) => ({
+    messageId: profileOf(finding.client).behaviour.followsKipHandling ? 'unguardedJava' : 'unguarded',
+    data: {
+      firstStep: shouldRepeatCommit(finding)
+        ? `${REPEAT_COMMIT} before you abort, or the next run can duplicate its records. `
+        : '',
+    },
   }),
   candidates: guardedAbort,
 });

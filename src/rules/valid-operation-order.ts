@@ -89,7 +89,7 @@ export const validOperationOrder = createRule({
     pendingCommit: {
       problem:
         '{{method}} is refused after the commit {{at}} has timed out, because that commit is still pending.',
-      help: 'After a failed commit, {{leaveRecords}}. {{recovery}}',
+      help: '{{afterFailedCommit}}{{recovery}}',
     },
     pendingAbort: {
       problem:

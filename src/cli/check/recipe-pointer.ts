@@ -105,6 +105,7 @@ export function recipePointer(
     recipe: `${isAlternative ? 'Alternatively, for' : 'For'} ${DESCRIPTIONS[name]}, ${action}: ${recipeCommand}`,
     recipeCommand,
     ...(name === 'consumer' && !isAlternative && { exitingConsumer: id }),
+    ...(name === 'outbox' && !isAlternative && { relay: id }),
     ...(isAlternative && { recipeIsAlternative: true }),
   };
 }

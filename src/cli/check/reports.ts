@@ -5,6 +5,7 @@ import type { Rule } from '../../rules/create-rule.js';
 import { diagnosticOf, type Diagnostic } from '../../rules/messages/diagnostics.js';
 import { actionText, suggestionText } from '../../rules/messages/fix-descriptions.js';
 import { placeRelativeTo } from '../../rules/messages/relative-places.js';
+import { isRelayOrJob } from '../../rules/messages/recovery-advice.js';
 import { adviceText, remediesOf } from '../../rules/messages/remedies.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import { relativePath } from '../../support/relative-path.js';
@@ -80,6 +81,7 @@ export function reportOf(
   const cause = placeRelativeTo(cwd, finding?.remote);
   const help = texts?.help ?? '';
   const remedies = remediesOf(help);
+  const asksForRecovery = remedies.includes('recreate') || remedies.includes('exit');
   const recreate = finding && apiToRecreate(finding, remedies);
   return {
     file: file.name,
@@ -97,6 +99,7 @@ export function reportOf(
     trace: finding ? traceOf(definition, finding, file, linted) : [],
     ...(finding && recipePointerFor(finding, remedies, file, invocation, textsInTimer(diagnostic, cwd))),
     ...(finding?.isInConsumer && remedies.includes('exit') && { exitingConsumer: finding.client }),
+    ...(finding && isRelayOrJob(finding) && asksForRecovery && { relay: finding.client }),
     ...(recreate && { recreate }),
     ...fixFieldsOf(message, definition, finding),
   };

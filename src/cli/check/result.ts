@@ -26,6 +26,8 @@ export interface RecipePointer {
   readonly recipeCommand: string;
   /** The consumer's client, if the advice tells a consumer to exit. Not in the JSON output. */
   readonly exitingConsumer?: ClientId;
+  /** The client, if the advice is for a relay or a job. Not in the JSON output. */
+  readonly relay?: ClientId;
   /** Set if the recipe queues its calls, which does not suit a timer. `withAdviceForTimers` removes it. */
   readonly queued?: {
     /** The commits that the queue would guard. */

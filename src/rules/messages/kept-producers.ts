@@ -52,6 +52,8 @@ function recoveryOf(kept: KeptProducer): Advice {
     isInConsumer,
     // The consumer's handler may be in another file, so it is not known which errors it catches.
     catchesBadRecords: isInConsumer,
+    isInJob: false,
+    hasRunner: false,
     startsConsumer: false,
     hasProducerPerCall: false,
     producerOwner: undefined,

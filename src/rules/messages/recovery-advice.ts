@@ -10,7 +10,7 @@
  * - After a remedy for only the reported operation, they kept a broken producer after the others.
  */
 import type { Finding } from '../../analysis/result.js';
-import { closeMethodOf, possibleClients } from '../../clients/derived-facts.js';
+import { canResumeCommit, closeMethodOf, possibleClients } from '../../clients/derived-facts.js';
 import { profileOf } from '../../clients/index.js';
 import { advice, askingFor, EXIT, remediesOf, type Advice } from './remedies.js';
 
@@ -21,6 +21,8 @@ export type Situation = Pick<
   | 'ownsProducer'
   | 'hasUnreportedOverlap'
   | 'timerOverlap'
+  | 'isInJob'
+  | 'hasRunner'
   | 'hasProducerPerCall'
   | 'producerOwner'
   | 'isInConsumer'
@@ -38,6 +40,23 @@ export const RESTART_RISK = '(a restart may resend committed records)';
 export const servesConsumer = ({ isInConsumer, startsConsumer }: Situation): boolean =>
   isInConsumer || startsConsumer;
 
+/** Whether the next run or a restart sends the records of a failed transaction again. */
+export const isRelayOrJob = (situation: Situation): boolean =>
+  !servesConsumer(situation) && (situation.isInJob || situation.timerOverlap !== undefined);
+
+/** The condition is the commit's own timeout: a commit after a send's timeout would lose records. */
+export const REPEAT_COMMIT = 'Repeat a timed-out commit';
+
+/** A relay that gives up after a commit's timeout duplicates its records. A runner repeats the commit itself. */
+export const shouldRepeatCommit = (situation: Situation): boolean =>
+  isRelayOrJob(situation) &&
+  canResumeCommit(situation.client) &&
+  !situation.hasRunner &&
+  situation.producerOwner === undefined;
+
+export const afterAnyError = (situation: Situation): string =>
+  shouldRepeatCommit(situation) ? `${REPEAT_COMMIT}; after any other error` : 'After any error';
+
 /**
  * Whether the advice is KIP-1050's, where an abortable error needs only an abort. The Node.js clients differ
  * from it, so they get the simplest safe policy: a new producer after any error.
@@ -47,6 +66,10 @@ export function keepsProducerAfterAbort(situation: Situation): boolean {
   const isSharedProducer = !servesConsumer(situation) && !hasProducerPerCall && producerOwner === undefined;
   return isSharedProducer && profileOf(client).behaviour.followsKipHandling === true;
 }
+
+/** Whether `recoveryAdvice` says what to do with a commit in doubt. The Java client's has no room for that. */
+export const coversCommitInDoubt = (situation: Situation): boolean =>
+  shouldRepeatCommit(situation) && !keepsProducerAfterAbort(situation);
 
 /** librdkafka can lose its next record after an abort that has discarded a record which was still queued. */
 export const mayLoseRecordAfterAbort = ({ client }: Situation): boolean =>
@@ -115,7 +138,7 @@ function errorsToRecoverFrom(situation: Situation): string {
     return "Abort only after TransactionAbortableException, a send's timeout or an error of your own. After any other error, or a failed abort,";
   }
 
-  const errors = 'After any error, even from the begin or the abort,';
+  const errors = `${afterAnyError(situation)}, even from the begin or the abort,`;
   // If the advice is to exit after any error, one malformed request would end the server.
   const mayExit = remediesOf(recoveryAction(situation)).includes('exit');
   return situation.catchesBadRecords && mayExit ? `Handle invalid input before the begin. ${errors}` : errors;

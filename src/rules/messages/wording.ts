@@ -9,7 +9,7 @@ import { isFunction } from '../../support/syntax/node-kinds.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { categoryOf, rowOf, type Category, type RowId } from '../../taxonomy/index.js';
 import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
-import { recoveryAdvice, recoveryAfterAbort, withRecovery } from './recovery-advice.js';
+import { coversCommitInDoubt, recoveryAdvice, recoveryAfterAbort, withRecovery } from './recovery-advice.js';
 import type { Advice } from './remedies.js';
 
 /** These only lead to an operation, as in `send.call(producer)`, and are not its name. */
@@ -149,6 +149,8 @@ export interface Words extends Record<string, Advice> {
   readonly error: string;
   /** See {@link recoveryAdvice}. */
   readonly recovery: Advice;
+  /** The sentence before `recovery` that says what to do with a failed commit's records, or nothing. */
+  readonly afterFailedCommit: string;
   /** {@link DO_NOT_RESEND} or {@link LEAVE_TO_NEXT_RUN}. */
   readonly leaveRecords: string;
   /** The client, as the first word of a sentence. */
@@ -169,14 +171,16 @@ export function wordsOf(finding: Finding, about?: readonly Category[]): Words {
   const label = finding.clientName;
   const remote = finding.remoteRelated ?? (finding.related ? undefined : finding.remoteCall);
   const place = lineTextOf(finding.related ?? finding.call, remote);
+  const leaveRecords =
+    finding.timerOverlap === 'ticks' && !finding.isInConsumer ? LEAVE_TO_NEXT_RUN : DO_NOT_RESEND;
   return {
     ...finding.quoted,
     method,
     call: `${method} (${lineTextOf(finding.call, finding.remoteCall)})`,
     error: errorPhrase(finding, about),
     recovery: recoveryAdvice(finding),
-    leaveRecords:
-      finding.timerOverlap === 'ticks' && !finding.isInConsumer ? LEAVE_TO_NEXT_RUN : DO_NOT_RESEND,
+    afterFailedCommit: coversCommitInDoubt(finding) ? '' : `After a failed commit, ${leaveRecords}. `,
+    leaveRecords,
     // A package name keeps its case; a description is capitalised.
     client: /^(?:an?|the|this) /.test(label) ? label.charAt(0).toUpperCase() + label.slice(1) : label,
     place,

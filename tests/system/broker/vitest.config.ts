@@ -9,7 +9,9 @@ export default defineConfig({
     ...shared,
     root: path.join(import.meta.dirname, '../../..'),
     include: ['tests/system/broker/*.broker.ts'],
-    exclude: isExtra ? [] : ['tests/system/broker/{confluent-releases,kept-after-abort}.broker.ts'],
+    exclude: isExtra
+      ? []
+      : ['tests/system/broker/{confluent-releases,kept-after-abort,repeated-commit}.broker.ts'],
     // Each librdkafka client keeps the metadata of all topics, of which a full run creates thousands.
     execArgv: [...shared.execArgv, ...(isExtra ? ['--max-old-space-size=8192'] : [])],
     // A last resort: the tests give up by themselves when nothing progresses.

@@ -25,6 +25,8 @@ export interface OperationRecords {
   readonly timers: Set<Site>;
   /** The same, together with the others that are known to be called again, such as routes. */
   readonly repeated: Set<Site>;
+  /** The top levels of modules, the actions of command lines, and the handlers of job queues. */
+  readonly jobs: Set<Site>;
 }
 
 export const newOperationRecords = (): OperationRecords => ({
@@ -36,10 +38,11 @@ export const newOperationRecords = (): OperationRecords => ({
   fireAndForget: new Set(),
   timers: new Set(),
   repeated: new Set(),
+  jobs: new Set(),
 });
 
 function noteEntryPoint(
-  { consumers, fireAndForget, timers, repeated }: OperationRecords,
+  { consumers, fireAndForget, timers, repeated, jobs }: OperationRecords,
   event: OperationEvent,
 ): void {
   const { entry, coverage } = event.interpreter;
@@ -47,6 +50,7 @@ function noteEntryPoint(
   if (behaviourOf(entry).isResultDiscarded) fireAndForget.add(entrySite);
   if (coverage.scheduled.has(coverage.current)) timers.add(entrySite);
   if (timers.has(entrySite) || behaviourOf(entry).repeats) repeated.add(entrySite);
+  if (behaviourOf(entry).runsOnce || entry?.kind === 'job') jobs.add(entrySite);
   if (isConsuming(event)) consumers.set(entrySite, coverage.current);
 }
 

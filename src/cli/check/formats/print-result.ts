@@ -24,7 +24,13 @@ interface PrintOptions {
   readonly color?: boolean | undefined;
 }
 
-const INTERNAL_FIELDS: readonly string[] = ['asWarning', 'exitingConsumer', 'hasNoKnownFix', 'producerKey'];
+const INTERNAL_FIELDS: readonly string[] = [
+  'asWarning',
+  'exitingConsumer',
+  'hasNoKnownFix',
+  'producerKey',
+  'relay',
+];
 
 const withoutInternals = (key: string, value: unknown): unknown =>
   INTERNAL_FIELDS.includes(key) ? undefined : value;

@@ -23,12 +23,13 @@ export function isDisabledByComment({ asWarning, line }: Note, file: SourceFile)
 
 /** Gives the report of an advisory rule the recipe and the steps that its note has. */
 export function withAdviceOfNote(report: Report, notes: readonly Note[]): Report {
-  const { recipe, recipeCommand, exitingConsumer, recreate } =
+  const { recipe, recipeCommand, exitingConsumer, relay, recreate } =
     notes.find((note) => isReportOf(note, report)) ?? {};
   return {
     ...report,
     ...(recipe !== undefined && recipeCommand !== undefined && { recipe, recipeCommand }),
     ...(exitingConsumer && { exitingConsumer }),
+    ...(relay && { relay }),
     ...(recreate && { recreate }),
   };
 }

@@ -180,3 +180,82 @@ describe('with librdkafka, whose abort can lose the next record', () => {
     ]);
   });
 });
+
+describe('a relay or a job', () => {
+  const FIRST_STEP = 'Repeat a timed-out commit; after any other error, even from the begin or the abort,';
+  const relayWith = (handler: string, caller: string): string => `
+    async function relay() {
+      const rows = await outbox.pending();
+      const tx = await producer.transaction();
+      try {
+        await tx.send({ topic: 'orders', messages: rows });
+        await tx.commit();
+      } catch (error) { ${handler} }
+      await outbox.markSent(rows);
+    }
+    ${caller}`;
+  const SWALLOW = 'console.error(error); return;';
+  const LOOP = 'await producer.connect(); for (;;) await relay();';
+  const TIMER = 'setInterval(relay, 1000);';
+
+  it.each([LOOP, TIMER, "import { Worker } from 'bullmq'; new Worker('outbox', relay);"])(
+    'is told to repeat a commit that has timed out, if its client can: %s',
+    (caller) => {
+      const code = relayWith(SWALLOW, caller);
+
+      expect(messageTextsFrom(THIRD_RULE, confluent(code))).toEqual([
+        expect.stringContaining(`${FIRST_STEP} ${replacementAdvice('disconnect')}`),
+      ]);
+      expect(messageTextsFrom(THIRD_RULE, kafkajs(code))).toEqual([
+        expect.stringContaining('. After any error, even from the begin or the abort,'),
+      ]);
+    },
+  );
+
+  it('is told so if its only report is for the abort before an exit', () => {
+    expect(messageTextsOf(confluent(relayWith('await tx.abort(); throw error;', LOOP)))).toEqual([
+      "If this abort fails, its error replaces the original error from line 6. Repeat a timed-out commit before you abort, or the next run can duplicate its records. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
+    ]);
+  });
+
+  it('is not also told to leave a commit in doubt to the next run', () => {
+    const code = confluent(`
+      export async function relay() {
+        const tx = await producer.transaction().catch(() => process.exit(1));
+        await tx.send({ topic: 'orders', messages }).catch(() => process.exit(1));
+        try { await tx.commit(); } catch (error) {
+          if (error.code !== KafkaJS.ErrorCodes.ERR__TIMED_OUT) process.exit(1);
+        }
+      }
+      await producer.connect();
+      await relay();`);
+
+    expect(messageTextsFrom('require-transaction-end', code)).toEqual([
+      `This handler drops a producer-retriable error such as ERR__TIMED_OUT from \`commit()\` (line 5), so the function returns as if it had committed. Rethrow the error. ${FIRST_STEP} ${replacementAdvice('disconnect')}`,
+    ]);
+  });
+
+  const closingAdviceFor = async (code: string): Promise<string | undefined> => {
+    const { out } = await invoked(['check'], project({ 'a.js': code }), { columns: 400 });
+    return /^A relay or a job.*\n((?: {2}- .*\n)+)/m.exec(out)?.[1];
+  };
+  const OVERSIZED =
+    '  - Check the size of each record, and set an oversized one aside. It would fail again in every run.\n';
+
+  it.each([LOOP, TIMER])(
+    'gets the test for that, and a warning of oversized records, from check: %s',
+    async (caller) => {
+      expect(await closingAdviceFor(confluent(relayWith(SWALLOW, caller)))).toBe(
+        `  - With @confluentinc/kafka-javascript, repeat a failed commit while \`error.code === KafkaJS.ErrorCodes.ERR__TIMED_OUT\`, before you abort or give up. It may have succeeded.\n${OVERSIZED}`,
+      );
+      expect(await closingAdviceFor(kafkajs(relayWith(SWALLOW, caller)))).toBe(OVERSIZED);
+    },
+  );
+
+  it('is not taken for one if a route runs it', async () => {
+    const code = confluent(relayWith(SWALLOW, "import express from 'express'; express().post('/', relay);"));
+
+    expect(messageTextsFrom(THIRD_RULE, code)).toEqual([expect.stringContaining('. After any error,')]);
+    expect(await closingAdviceFor(code)).toBeUndefined();
+  });
+});

@@ -23,6 +23,8 @@ const LOOP = 'export async function load(pages) { for (const page of pages) awai
 const JOB = "cron.schedule('* * * * *', async () => publish(await load()));";
 const HELP =
   'After a failed commit, do not resend the records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.';
+const JOB_HELP =
+  'Repeat a timed-out commit; after any other error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. Skip timer ticks during a run.';
 
 it('reports the next begin of the same call', () => {
   expect(lint(publisher("console.warn('slow');", LOOP), 'a.js')).toMatchObject([
@@ -39,7 +41,7 @@ it('reports the begin of the next call', () => {
     {
       rule: 'no-defunct-producer-reuse',
       line: 7,
-      message: `If \`commit()\` (line 9) times out, that commit stays pending, and no later transaction can begin. ${HELP.replace('do not resend the records', 'leave the records to the next run (readers must skip duplicates)')} Skip timer ticks during a run.`,
+      message: `If \`commit()\` (line 9) times out, that commit stays pending, and no later transaction can begin. ${JOB_HELP}`,
     },
   ]);
 });
@@ -95,7 +97,7 @@ async function discard(record) {
       "import cron from 'node-cron'; cron.schedule('* * * * *', async () => discard(await load()));";
 
     expect(reportLinesOf(confluent(discarding(ON_TIMEOUT) + job))).toEqual([
-      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and no later transaction can begin. ${HELP} Skip timer ticks during a run.`,
+      `4 no-defunct-producer-reuse: If \`abort()\` (line 6) times out, that abort stays pending, and no later transaction can begin. ${JOB_HELP}`,
     ]);
   });
 
