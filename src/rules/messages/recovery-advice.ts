@@ -47,7 +47,7 @@ export const isRelayOrJob = (situation: Situation): boolean =>
 /** The condition is the commit's own timeout: a commit after a send's timeout would lose records. */
 export const REPEAT_COMMIT = 'Repeat a timed-out commit';
 
-/** A relay that gives up after a commit's timeout duplicates its records. A runner repeats the commit itself. */
+/** A relay that gives up after a commit's timeout duplicates its records. A runner repeats it already. */
 export const shouldRepeatCommit = (situation: Situation): boolean =>
   isRelayOrJob(situation) &&
   canResumeCommit(situation.client) &&
@@ -67,7 +67,7 @@ export function keepsProducerAfterAbort(situation: Situation): boolean {
   return isSharedProducer && profileOf(client).behaviour.followsKipHandling === true;
 }
 
-/** Whether `recoveryAdvice` says what to do with a commit in doubt. The Java client's has no room for that. */
+/** Whether `recoveryAdvice` says what to do with a commit in doubt. The Java API's has no room. */
 export const coversCommitInDoubt = (situation: Situation): boolean =>
   shouldRepeatCommit(situation) && !keepsProducerAfterAbort(situation);
 

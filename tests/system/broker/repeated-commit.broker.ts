@@ -70,7 +70,7 @@ const outputOf = (client: TestClient, commit: string): Promise<string[]> =>
         : undefined;
 
     await waitUntil('the rows are marked', () => relay.log().includes('The rows are marked'));
-    return scenario.delivered();
+    return await scenario.delivered();
   });
 
 describe.concurrent.each(clientsOf('rdkafka'))(

@@ -70,7 +70,7 @@ export class Cluster {
     return topics.flatMap(({ partitions }) => partitions);
   }
 
-  /** Reassigns a partition, and waits until exactly these replicas are in sync. Its leader stays if it can. */
+  /** Reassigns a partition, and waits until exactly these replicas are in sync. A leader among them stays. */
   async assignReplicas(topic: string, partition: number, replicas: number[]): Promise<void> {
     await this.administer((admin) =>
       admin.alterPartitionReassignments({
