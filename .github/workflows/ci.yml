@@ -117,7 +117,9 @@ jobs:
           java-version: 25
       - run: npm ci
       - run: npm run test:broker -- --extra-clients
-      - run: PROVE=all npm run test:broker -- --extra-clients coordinator-restart
+      - run: npm run test:broker -- --extra-clients coordinator-restart
+        env:
+          PROVE: all
 
   tests:
     runs-on: ubuntu-latest
