@@ -5,8 +5,9 @@ import { describe, expect, it } from 'vitest';
 import type { RecipeName } from '../../../src/cli/recipes.js';
 import { CLIENTS } from './clients/index.js';
 import { printedRecipe } from './correct-programs.js';
-import { startProcess } from './harness/process.js';
+import { startProcess, superviseProcess } from './harness/process.js';
 import { Scenario } from './harness/scenario.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
 import { waitUntil } from '../../harness/wait.js';
 
 // A stall of the machine can fail a good call.
@@ -68,6 +69,25 @@ describe.concurrent.each(CLIENTS)('a process with $name', { retry: 2 }, (client)
       const gaps = commitTimes.slice(1).map((time, index) => time - (commitTimes[index] as number));
 
       expect(gaps.filter((gap) => gap >= 1000).length).toBeLessThan(4);
+    }),
+  );
+
+  // The join waits until the dead member's session has expired, and must not time out before that.
+  it.runIf(IS_EXHAUSTIVE)('resumes at the first restart after a kill of the consumer recipe', () =>
+    Scenario.run({ output: 'payments' }, async (scenario) => {
+      const { cluster } = scenario;
+      const [input, group] = [scenario.name('orders'), scenario.name('payments')];
+      const files = { 'main.mjs': `${await printedRecipe(client, 'consumer', 'js')}\nrun();` };
+      await cluster.write(input, ['a']);
+      const killed = startProcess(await scenario.startApplication(), 'main.mjs', files);
+      await waitUntil('a is committed', async () => (await cluster.committedOffset(group, input)) === 1);
+      killed.kill('SIGKILL');
+      await cluster.write(input, ['b']);
+      const restarted = superviseProcess(await scenario.startApplication(), 'main.mjs', files);
+      await waitUntil('b is committed', async () => (await cluster.committedOffset(group, input)) === 2);
+
+      expect(restarted.exitCodes, restarted.log()).toEqual([]);
+      expect(await scenario.delivered()).toEqual(['a', 'b']);
     }),
   );
 
