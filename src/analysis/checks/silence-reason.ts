@@ -37,6 +37,7 @@ export type SilenceKind =
   | 'several-producers'
   | 'heartbeat'
   | 'duplicate-test'
+  | 'checkpoint'
   | 'rewind'
   | 'dead-letter'
   | 'no-retries'

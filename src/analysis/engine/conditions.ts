@@ -15,16 +15,21 @@ export type Split = readonly [State | undefined, State | undefined];
  */
 const startsNullish = ({ op, args }: Term): boolean => op === 'shared' && args.length > 1;
 
+/** Whether a producer of unknown origin is a value, or is read from it, as `writer.producer` is from `writer`. */
+function isReadFrom(producer: Value, value: Value | undefined): boolean {
+  if (producer.kind !== 'term' || (producer.op !== 'typed' && producer.op !== 'field')) return false;
+  const [owner] = producer.args;
+  return owner === value || (owner !== undefined && isReadFrom(owner, value));
+}
+
 /**
- * Whether an unknown value was taken for a producer, and a call on it has failed or has closed it. It is then
- * an object, so `if (producer)` holds.
+ * Whether an unknown value was taken for a producer or holds one, and a call on that has failed or has closed
+ * it. It is then an object, so `if (producer)` holds.
  */
 function isFailedProducer({ errors, sessions }: State, value: Value | undefined): boolean {
-  const isTyped = (producer: Value): boolean =>
-    producer.kind === 'term' && producer.op === 'typed' && producer.args[0] === value;
   return (
-    errors.some(({ producer }) => isTyped(producer)) ||
-    sessions.some(({ producer, isClosed }) => isClosed && (producer === value || isTyped(producer)))
+    errors.some(({ producer }) => isReadFrom(producer, value)) ||
+    sessions.some(({ producer, isClosed }) => isClosed && (producer === value || isReadFrom(producer, value)))
   );
 }
 

@@ -76,3 +76,10 @@ const CLIENT_ERROR = /\bKafka\w*Error\b|AbortableError\b|(?:^|[.'"]|\bis)[aA]bor
 
 /** Whether a name or a text has the name of an error that only Kafka has. */
 export const namesKafkaError = (text: string): boolean => KAFKA_ERROR.test(text) || CLIENT_ERROR.test(text);
+
+/**
+ * `admin.fetchOffsets()`, `consumer.committed()` and `admin.listConsumerGroupOffsets()` read the offsets that
+ * a group has committed. This can remove a report of a replay.
+ */
+export const looksLikeReadOfCommittedOffsets = (name: string): boolean =>
+  /^(?:committed|fetchOffsets|list(?:Committed|ConsumerGroup)Offsets)$/.test(name);

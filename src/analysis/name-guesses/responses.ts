@@ -31,3 +31,6 @@ export const looksLikeResponse = ([first = '']: readonly string[]): boolean =>
 /** `Response.json()` and `NextResponse.json()` only build a response. This can add a report. */
 export const looksLikeResponseClass = (libraryName = ''): boolean =>
   /(?:^|:)(?:Next)?Response\b/.test(libraryName);
+
+/** `done()` and `callback(null)` tell the caller that its work has succeeded. This can add a report. */
+export const looksLikeCompletion = (name: string): boolean => /^(?:callback|cb|done|next)$/.test(name);

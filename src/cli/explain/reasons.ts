@@ -64,6 +64,7 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   'several-producers': () => 'each call may get another of several producers',
   'duplicate-test': () => 'this test may find out whether the records were written',
   heartbeat: () => 'a success is followed by the same records too, so this counts as a heartbeat',
+  checkpoint: () => 'this reads the committed offsets again, which show whether the commit has succeeded',
   rewind: () => 'this may move the consumer, or keep it from delivering the wrong record',
   'dead-letter': () => 'this call counts as a dead letter for the failed record',
   'no-retries': () => 'this consumer has no retries, so it restarts from the committed offsets',

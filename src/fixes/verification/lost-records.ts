@@ -22,8 +22,8 @@ type Classifier = (outcome: ErrorOutcome) => readonly string[];
 const OF_TRANSACTION = ['begin', 'send', 'sendOffsets', 'commit'];
 
 /** Whether a path drops a failure, and how it then makes the next transaction possible. */
-const freesAndDrops: Classifier = ({ operation, isSurfaced, isAborted, fate }) => {
-  if (isSurfaced || !OF_TRANSACTION.includes(operation)) return [];
+const freesAndDrops: Classifier = ({ operation, dropsRecords, isAborted, fate }) => {
+  if (!dropsRecords || !OF_TRANSACTION.includes(operation)) return [];
   if (fate === 'replaced') return ['drops', 'replaces'];
   return isAborted ? ['drops', 'aborts'] : ['drops'];
 };
@@ -38,7 +38,7 @@ const reusesAfterAbort: Classifier = ({ operation, client, isAborted, isReused, 
   return operation === 'send' && isAtRisk && isAborted && isReused ? ['reuses'] : [];
 };
 
-const anyEnding: Classifier = (end) => [[end.fate, end.isAborted, end.isSurfaced, end.isFailure].join()];
+const anyEnding: Classifier = (end) => [[end.fate, end.isAborted, end.dropsRecords, end.isFailure].join()];
 
 /** One text for each call, error and class. A call is known by its end, which an edit of its callee keeps. */
 function classified({ entryPoints }: Paths, classify: Classifier, toOld: ToOld = (at) => at): string[] {
@@ -65,7 +65,7 @@ function safetyOfPaths(unretried: readonly Finding[], analyses: Analyses, pathsO
   // Without its resend, a record that the retry delivered takes the path of a failure.
   const dropsUnretried = unretried
     .flatMap((finding) => errorOutcomesOf(finding, pathsOf(analyses.after), analyses.toOld))
-    .some(({ isSurfaced }) => !isSurfaced);
+    .some(({ dropsRecords }) => dropsRecords);
   if (dropsUnretried || isNew(freesAndDrops, analyses, pathsOf)) return SKIPS_RECORDS;
   return isNew(reusesAfterAbort, analyses, pathsOf) ? REUSES_PRODUCER : SAFE;
 }

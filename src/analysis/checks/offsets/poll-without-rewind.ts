@@ -4,7 +4,7 @@
  * Reports a loop with the Java client's API that aborts a transaction with offsets and polls again, so that
  * the next commit skips the aborted records. There are many ways to rewind or to keep records, so it reports
  * only a path that it understands in full: the loop keeps nothing of a batch, and between the failure and the
- * next poll it only aborts, replaces its producer, logs, counts, waits and asks questions.
+ * next poll it only aborts, replaces its producer, logs, counts, alerts, waits and asks questions.
  *
  * Reported, in a poll loop:
  *   try { await transactBatch(records); }
@@ -18,7 +18,7 @@
  *   }
  */
 import { profileOf } from '../../../clients/index.js';
-import { has, newStatus, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
+import { has, newStatus, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isNullish, shapeOf, type Value } from '../../domain/values.js';
@@ -28,11 +28,10 @@ import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
 import type { Interpreter, Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { looksLikeProducerCreation } from '../../name-guesses/clients.js';
-import { loggingNamedBy } from '../../name-guesses/logging.js';
-import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
 import { about, type Check } from '../check.js';
 import { isScalar, KeptBatches } from './kept-batches.js';
-import { abortedOrigins } from './rewinds.js';
+import { onlyObserves } from '../records/effects.js';
+import { abortedOrigins } from './aborted-origins.js';
 import { soleErrorOfAnyKind } from '../queries/sole-error.js';
 
 /** The path has polled since the error. */
@@ -42,8 +41,8 @@ const MAY_MAKE_UP = newStatus();
 
 /** An error after which a loop polls again, without anything that may make up for the abort. */
 interface Suspect {
+  readonly error: ErrorRecord;
   readonly origin: ErrorOrigin;
-  readonly abort: Site | undefined;
   readonly loop: Site;
 }
 
@@ -52,13 +51,12 @@ function notePossibleRemedy(state: State): void {
   mark(state, beforePoll, MAY_MAKE_UP);
 }
 
-/** Whether a call only logs, waits, asks or creates a producer. `waitForRewind(consumer)` may do more. */
-function isHarmless(interpreter: Interpreter, { code, args, isNew = false }: Invocation): boolean {
-  const path = code?.path ?? [];
-  const isLikeLogLine = true;
-  if (loggingNamedBy(path, isLikeLogLine)) return true;
-  const isCreation = looksLikeProducerCreation(path.at(-1) ?? '', isNew) || path.at(-1) === 'producer';
-  return (isCreation || looksLikeWaitOrQuery(path)) && !args.some((arg) => isConsumer(interpreter, arg));
+/** Whether a call only observes, or creates a producer. `waitForRewind(consumer)` may do more. */
+function isHarmless(interpreter: Interpreter, callee: Value, call: Invocation): boolean {
+  const { code, args, isNew = false } = call;
+  const name = code?.path.at(-1) ?? '';
+  const isCreation = looksLikeProducerCreation(name, isNew) || name === 'producer';
+  return (isCreation || onlyObserves(callee, call)) && !args.some((arg) => isConsumer(interpreter, arg));
 }
 
 /** Whether a written value can tell other code nothing but a count. It may react to `mustRewind = true`. */
@@ -70,7 +68,7 @@ const isReplacement = ({ errors }: State, value: Value): boolean =>
   shapeOf(value)?.is === 'client' ||
   (isNullish(value) && errors.some((error) => has(error, Status.ClosedOrReplaced)));
 
-export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
+export const pollWithoutRewind: Check = ({ interpreter, report, fates, records }) => {
   const batches = new KeptBatches(interpreter);
   /** The polls that a path without an error makes. Nothing is recorded before the first. */
   const polls = new Set<Site>();
@@ -92,12 +90,12 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
   }
 
   function judgeFirstPoll(state: State, error: ErrorRecord, site: Site): void {
-    const { loop, abort } = error;
+    const { loop } = error;
     const isNextIteration = loop && isWithin(site, loop) && polls.has(site);
     if (!isNextIteration || has(error, MAY_MAKE_UP)) {
       noteRemedied(error);
-    } else if (has(error, Status.Caught) && !has(error, Status.Surfaced | STORED)) {
-      for (const origin of abortedOrigins(fates, state, error)) suspects.push({ origin, abort, loop });
+    } else if (has(error, Status.Caught)) {
+      for (const origin of abortedOrigins(fates, state, error)) suspects.push({ error, origin, loop });
     }
   }
 
@@ -133,7 +131,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
     calledUnknown(callee, call) {
       if (consumerPolledBy(callee, call)) {
         notePoll(call);
-      } else if (polls.size > 0 && !isHarmless(interpreter, call)) {
+      } else if (polls.size > 0 && !isHarmless(interpreter, callee, call)) {
         batches.noteCall(callee, call);
         noteOtherCall(call);
       }
@@ -141,7 +139,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
     assigned(state, value, variable, position) {
       if (polls.size === 0 || isReplacement(state, value)) return;
       batches.noteAssignment(state, value, variable, position);
-      if (!isCount(value)) notePossibleRemedy(state);
+      if (!isCount(value) && value.taint === 0) notePossibleRemedy(state);
     },
     retained(state, value, target, site) {
       if (polls.size === 0 || isReplacement(state, value)) return;
@@ -150,11 +148,13 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
       const isOnConsumer = isConsumer(interpreter, target);
       advancesAfterCommit ||=
         isOnConsumer && state.isOnSuccessPath && state.sessions.some(({ phase }) => phase === 'committed');
-      if (!isCount(value) || state.get(target)?.keys || isOnConsumer) notePossibleRemedy(state);
+      const isInformation = isCount(value) || value.taint !== 0; // as in `health.lastError = error`
+      if (!isInformation || state.get(target)?.keys || isOnConsumer) notePossibleRemedy(state);
     },
     finish() {
       if (advancesAfterCommit) return;
-      for (const { origin, abort, loop } of suspects) {
+      for (const { error, origin, loop } of suspects) {
+        const { abort } = error;
         const sent = offsets.get(origin.begin);
         if (!sent || !origin.handler) continue; // the transaction has no offsets, or no handler went on
         if (batches.areKeptBy(loop) || isSubset(origin.mask, remedied.get(origin.site) ?? 0n)) continue;
@@ -166,6 +166,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates }) => {
           offender: abort,
           related: abort,
           origin,
+          unless: () => records.silenceReasonOf(error, origin),
         });
       }
     },

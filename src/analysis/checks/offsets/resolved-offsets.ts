@@ -1,7 +1,8 @@
 /*
- * Records the calls of `resolveOffset` that come before a commit. After one, the consumer skips the input of
- * an aborted transaction even if the handler throws.
+ * Records the calls of `resolveOffset` that come before a commit or after an error. After one, the consumer
+ * skips the input of an aborted transaction even if the handler throws.
  */
+import { addTo } from '../../../support/multimap.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { hasEnded, isActive } from '../../domain/sessions.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -21,6 +22,8 @@ export class ResolvedOffsets {
   readonly #calls = new Map<Site, ClientCall>();
   /** For each entry point, its begin, if it has only one and that is not in a loop. */
   readonly #onlyBegins = new Map<Site, Site | undefined>();
+  /** For each failed call, the calls that follow it. */
+  readonly #afterErrors = new Map<Site, Set<Site>>();
 
   noteBegin({ session, state, site, invocation }: OperationEvent): void {
     const entrySite = entrySiteOf(site);
@@ -35,8 +38,10 @@ export class ResolvedOffsets {
 
   noteResolve(call: ClientCall): void {
     const { state, site } = call.invocation;
-    // After the end of a transaction, the call is not early.
-    if (state.sessions.some(hasEnded)) {
+    for (const origin of state.errors.flatMap(({ origins }) => origins))
+      addTo(this.#afterErrors, origin.site, site);
+    // After an error or the end of a transaction, the call is not early.
+    if (state.errors.length > 0 || state.sessions.some(hasEnded)) {
       return;
     }
     state.marks |= RESOLVED;
@@ -44,6 +49,10 @@ export class ResolvedOffsets {
     if (!this.#calls.has(scope)) {
       this.#calls.set(scope, call);
     }
+  }
+
+  callsAfter({ site }: ErrorOrigin): Site[] {
+    return [...(this.#afterErrors.get(site) ?? [])];
   }
 
   /**

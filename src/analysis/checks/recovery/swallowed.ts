@@ -19,6 +19,7 @@ import { encloses, isWithin, entrySiteOf } from '../../domain/sites.js';
 import type { Session } from '../../domain/sessions.js';
 import type { State } from '../../domain/state.js';
 import { creationSiteOf } from '../../domain/values.js';
+import { overlap } from '../../domain/variants.js';
 import { errorsIn } from '../../engine/errors/error-flow.js';
 import type { Exit, Frame } from '../../engine/interpreter.js';
 import type { Location } from '../../ir/instructions.js';
@@ -28,6 +29,7 @@ import {
   unknownVariants,
   variantsOfMistake,
 } from '../../kafka/errors/effects.js';
+import { hasLeftRecordsBehind } from '../../kafka/records/record-changes.js';
 import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import type { DetailOf } from '../finding-kind.js';
@@ -175,7 +177,9 @@ const reachesEndOfScript = ({ interpreter }: CheckContext, { origin, hasReturned
   hasReturned && entrySiteOf(origin.site).at === interpreter.project.linted.main.at;
 
 export const swallowed: Check = (context) => {
-  const { fates } = context;
+  const { interpreter, fates, records } = context;
+  /** The handlers that a timer or a scheduler reaches. The next run may well make up for a failed one. */
+  const scheduledHandlers = new Set<Location | undefined>();
   const cleanUpAborts = new Set<Location>();
   const suspects: Suspect[] = [];
   /** The errors that a handler has turned into a status, such as `false`. `finish` picks the wrong ones. */
@@ -185,6 +189,8 @@ export const swallowed: Check = (context) => {
   let lastFrame: Frame | undefined;
 
   function addSuspect(suspect: Suspect): void {
+    const { scheduled, current } = interpreter.coverage;
+    if (scheduled.has(current)) scheduledHandlers.add(suspect.origin.handler?.at);
     if (has(suspect.error, Status.Returned)) withStatus.push(suspect);
     else suspects.push(suspect);
   }
@@ -205,7 +211,7 @@ export const swallowed: Check = (context) => {
   }
 
   function judgeAtReturn({ state, value }: Exit): void {
-    const taintOfResult = errorsIn(context.interpreter, state, [value], 'all');
+    const taintOfResult = errorsIn(interpreter, state, [value], 'all');
     for (const error of state.errors) {
       const isInResult = (taintOfResult & error.bit) !== 0;
       if (isInResult || isCollectedInLoop(error)) continue; // as with `return { error }`
@@ -247,6 +253,20 @@ export const swallowed: Check = (context) => {
     );
   }
 
+  /**
+   * Whether a handler aborts after an unknown error, and the program then goes on as it does after a commit.
+   * The abort shows that the producer works, but not that the records are safe.
+   */
+  function passesForCommit({ error, origin, hasReturned }: Suspect): boolean {
+    // A loop over ticks or attempts may read the failed records again.
+    const movesOn = hasReturned ? !error.loop : hasLeftRecordsBehind(interpreter, error, origin);
+    if (!error.table || !movesOn || scheduledHandlers.has(origin.handler?.at)) return false;
+    return (
+      fates.fateAcrossPaths(error, origin).fate === 'checked' &&
+      overlap(records.ignoredVariantsOf(error, origin), unknownVariants(error.table))
+    );
+  }
+
   return {
     operation({ operation, state, site, session, invocation }) {
       lastFrame = invocation.frame;
@@ -272,6 +292,11 @@ export const swallowed: Check = (context) => {
           .filter((suspect) => !reachesEndOfScript(context, suspect))
           .map(({ origin }) => origin.handler?.at),
       );
+
+      for (const { origin } of [...suspects, ...withStatus].filter(passesForCommit)) {
+        if (!origin.handler) continue;
+        reportError(context, origin, { kind: 'swallowed', detail: 'ignored', site: origin.handler });
+      }
 
       for (const suspect of suspects) {
         const { origin } = suspect;

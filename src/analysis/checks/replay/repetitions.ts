@@ -26,6 +26,7 @@ import { relationOf } from '../../kafka/errors/error-relations.js';
 import { isModelCode } from '../../project/project.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import { hasChanged, hasNewSharedValue, UnknownChanges, wholeObjectsIn } from './changed-objects.js';
+import { Checkpoints } from './checkpoints.js';
 import { DuplicateGuards, repeatedSendOf } from './duplicate-guards.js';
 import { isElement, isFetchedAgain, isMadeFrom, sourcesOf, valuesReadSince } from './record-sources.js';
 import { unchangedInputsOf } from './same-inputs.js';
@@ -105,17 +106,25 @@ export class Repetitions {
   readonly #streamed = new Map<Site | undefined, Set<Value>>();
   readonly #changes: UnknownChanges;
   readonly #guards: DuplicateGuards;
+  readonly #checkpoints: Checkpoints;
   readonly observer: Observer;
 
   constructor(interpreter: Interpreter) {
     this.#changes = new UnknownChanges(interpreter);
+    this.#checkpoints = new Checkpoints(interpreter);
     this.#guards = new DuplicateGuards(interpreter, ({ at }) => this.#onSuccessPath.has(at));
     this.observer = {
       tookSide: this.#guards.tookSide,
       branched: ({ isOnSuccessPath }, test, _code, site) => {
         if (isOnSuccessPath && test.kind !== 'constant') this.#onSuccessPath.add(site.at);
       },
-      calledUnknown: this.#changes.calledUnknown,
+      called: (call) => {
+        this.#checkpoints.noteClientCall(call);
+      },
+      calledUnknown: (callee, call, isWrapper) => {
+        this.#changes.calledUnknown(callee, call, isWrapper);
+        this.#checkpoints.noteUnknownCall(callee, call);
+      },
       awaited: (_state, value, { site }) => {
         if (nameIn(value, 'element') !== undefined && !isModelCode(site.at)) {
           addTo(this.#streamed, site.caller, value);
@@ -126,6 +135,7 @@ export class Repetitions {
 
   noteOperation(event: OperationEvent): void {
     const { operation, call, site, invocation, state, payload } = event;
+    this.#checkpoints.noteOperation(event);
     for (const text of payload ? stringsSentBy(event) : []) addTo(this.#strings, call.begin, text);
     if (operation !== 'commit') return;
     const commit = { frame: invocation.frame, heap: state.snapshot(), begin: call.begin };
@@ -150,6 +160,7 @@ export class Repetitions {
       error: found.error,
       silenceReason: () =>
         found.silenceReason() ??
+        this.#checkpoints.silenceReasonOf(error, origin) ??
         silenceReasonAt(isPeriodicSend(error, event) && (error.loop ?? site), 'heartbeat') ??
         silenceReasonAt(this.#guards.guardOf(send), 'duplicate-test'),
     };

@@ -24,28 +24,22 @@ import { entrySiteOf } from '../../domain/sites.js';
 import { overlap, without } from '../../domain/variants.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Exit, Interpreter } from '../../engine/interpreter.js';
+import type { Exit } from '../../engine/interpreter.js';
 import { inDoubtVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import { outliving, surfacedAtExit } from '../queries/exits.js';
+import { outliving } from '../queries/exits.js';
 import { isUnrecovered } from '../recovery/fates/fate.js';
 import { unendedSession } from './unended-transactions.js';
 
 /** Identifies an entry point together with the value that it returns. */
 const resultKeyOf = ({ site, value }: Exit): string => `${entrySiteOf(site).id} ${value.id}`;
 
-/** Whether a handler has caught an error, and the path has not stored it, returned it or passed it on. */
-const isDropped = (interpreter: Interpreter, exit: Exit, error: ErrorRecord): boolean =>
-  has(error, Status.Caught) &&
-  !has(error, STORED | Status.Returned) &&
-  (surfacedAtExit(interpreter, exit) & error.bit) === 0;
-
 /** Whether a path has committed or aborted a transaction that it has not begun. */
 const endsEarlierTransaction = ({ begin, end }: Session): boolean => end !== undefined && !begin;
 
 export const hiddenFailure: Check = (context) => {
-  const { interpreter, fates } = context;
+  const { interpreter, fates, records } = context;
   /** What the entry points return after a commit, as keys from `resultKeyOf`. */
   const successes = new Set<string>();
   /** Whether some call ends the transaction that an earlier call has left, before it begins its own. */
@@ -62,7 +56,7 @@ export const hiddenFailure: Check = (context) => {
     const session = unendedSession(exit.state, error);
     // Judge only a failed send or commit, whose transaction this path has begun and certainly not ended.
     if (!table || table.operation === 'abort' || !session?.begin || session.doubt) return;
-    if (!isDropped(interpreter, exit, error)) return;
+    if (!has(error, Status.Caught) || has(error, STORED | Status.Returned)) return;
     // The transaction is returned or stored in a field, where other code can see that it has not ended.
     if (outliving(interpreter, exit).has(session.handle)) return;
     // The unknown code in `withProducer((producer) => …)` may close the producer afterwards.
@@ -74,7 +68,8 @@ export const hiddenFailure: Check = (context) => {
     for (const origin of certainOrigins(error, survivable)) {
       const isInDoubt = table.operation === 'commit' && overlap(origin.mask, inDoubtVariants(table));
       const isLikeSuccess = (): boolean => successes.has(result) && fates.returnsLikeSuccess(error, origin);
-      const isHarmless = (): boolean => cleansUpLater || !isLikeSuccess();
+      const isHarmless = (): boolean =>
+        cleansUpLater || !isLikeSuccess() || records.fateOf(error, origin, exit).fate === 'passed-on';
       reportError(context, origin, {
         kind: 'left-open',
         detail: isInDoubt ? 'hidden-doubt' : 'hidden-failure',

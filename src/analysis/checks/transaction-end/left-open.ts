@@ -66,7 +66,7 @@ interface OpenOnProducer {
 
 export const leftOpen: Check = ({ interpreter, report, fates }) => {
   const transactions = new Transactions();
-  const owned = new OwnedTransactions();
+  const owned = new OwnedTransactions(interpreter);
   const reports: CheckReport[] = [];
   const onProducers: OpenOnProducer[] = [];
   /** For each producer, its operations on paths without a begin, as in a `stop()` method. */
@@ -141,11 +141,11 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
     branched(state, test) {
       owned.noteTest(state, test);
     },
-    calledUnknown(callee, call) {
-      owned.noteUnknownCall(callee, call);
+    calledUnknown(_callee, call) {
+      owned.noteUnknownCall(call);
     },
     retained(state, value) {
-      if (state.sessions.some(({ handle }) => handle === value)) owned.noteEffect(state);
+      if (state.sessions.some(({ handle }) => handle === value)) owned.noteStore(state);
     },
     operation(event) {
       const { state, site, operation, session, producer, call, method, invocation } = event;

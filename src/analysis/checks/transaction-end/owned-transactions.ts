@@ -10,9 +10,8 @@ import { isAbortName } from '../../../clients/java-methods.js';
 import type { Site } from '../../domain/sites.js';
 import type { Fact, State } from '../../domain/state.js';
 import { isNullish, ownersOf, untyped, type Value } from '../../domain/values.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import { isOnRequest } from '../../engine/entry-points/invoke.js';
-import type { Exit, Invocation } from '../../engine/interpreter.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
+import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.js';
 import type { OperationEvent } from '../../kafka/events.js';
 import { looksLikeProducerRecovery } from '../../name-guesses/recovery.js';
 import { isBefore } from '../queries/report-sites.js';
@@ -30,8 +29,10 @@ export class OwnedTransactions {
   readonly #endedByWrapper = new Set<Site>();
   /** The producers whose transactions span calls, as with a `flush()` that only commits. */
   readonly #endedWithoutBegin = new Set<Value>();
-  /** The tests after which a path calls unknown code or stores something, while its transaction is open. */
-  readonly #testsBeforeEffect: Fact[] = [];
+  /** The tests after which a path stores its open transaction. */
+  readonly #testsBeforeStore: Fact[] = [];
+
+  constructor(private readonly interpreter: Interpreter) {}
 
   noteOperation({ operation, state, site, session: { begin }, producer }: OperationEvent): void {
     if (operation !== 'commit' && operation !== 'abort') return;
@@ -45,16 +46,15 @@ export class OwnedTransactions {
   }
 
   /** Other code may take the transaction over: `if (needsApproval) { pending.set(id, tx); return; }` */
-  noteEffect({ isOnSuccessPath, sessions, facts }: State): void {
+  noteStore({ isOnSuccessPath, sessions, facts }: State): void {
     const test = facts.at(-1);
     if (test && isOnSuccessPath && sessions.some(({ phase }) => phase === 'open')) {
-      this.#testsBeforeEffect.push(test);
+      this.#testsBeforeStore.push(test);
     }
   }
 
-  noteUnknownCall(callee: Value, { state, receiver, code }: Invocation): void {
+  noteUnknownCall({ state, receiver, code }: Invocation): void {
     if (!state.isOnSuccessPath) return;
-    if (!isOnRequest(callee)) this.noteEffect(state);
     const name = code?.path.at(-1) ?? '';
     for (const { phase, begin, producer } of state.sessions) {
       const isOnProducer = ownersOf(producer).includes(untyped(receiver));
@@ -82,22 +82,23 @@ export class OwnedTransactions {
     }
   }
 
-  /** Whether a path returns before the commit, and tells nobody: `if (records.length === 0) return;` */
-  #returnsSilently({ state, value, entry }: Exit, commit: Site): boolean {
+  /** Whether a path returns before the commit, and hands nothing over: `if (rows.length === 0) return 0;` */
+  #returnsEarly({ state, value, site }: Exit, commit: Site, producer: Value): boolean {
     const { lastReturn, facts } = state;
     // Without an early `return`, the path may be impossible: `if (!context.hasFailed) await commit();`
     if (!lastReturn || !isBefore(lastReturn, commit)) return false;
-    // An unknown caller may end the transaction: `if (!(await stage(order))) await abort();`
-    if (!isNullish(value) && behaviourOf(entry).repeats === undefined) return false;
+    // An importer has the producer: `if (!(await stage(producer))) await producer.abortTransaction();`
+    const isImporters = isArgument(producer, site) && this.interpreter.project.hasImporters();
+    if (isImporters && !isNullish(value)) return false;
     const test = facts.at(-1);
-    return !this.#testsBeforeEffect.some(({ term, holds }) => term === test?.term && holds === test.holds);
+    return !this.#testsBeforeStore.some(({ term, holds }) => term === test?.term && holds === test.holds);
   }
 
   /** @param exit - The end of a path that leaves the transaction open. */
   isOwned(begin: Site, producer: Value, exit: Exit): boolean {
     const commit = this.#commits.get(begin);
     if (!commit || this.#endedWithoutBegin.has(producer) || this.#endedByWrapper.has(begin)) return false;
-    if (exit.state.isOnSuccessPath) return this.#returnsSilently(exit, commit);
+    if (exit.state.isOnSuccessPath) return this.#returnsEarly(exit, commit, producer);
 
     // An error tells the caller to end the transaction, as in `publish(producer).catch(abort)`. But a caller
     // has no such handler if the function ends the transaction after every failed send.

@@ -62,6 +62,9 @@ const NON_PROMISE_OPERATORS: ReadonlySet<TermOperator> = new Set([
   'part',
   'template',
   '+',
+  '===',
+  '<',
+  '!',
 ]);
 
 /** Whether a value is a promise that other code settles, and that no call has just returned. */
@@ -252,6 +255,10 @@ class Locks {
       if (isInDatabaseTransaction && this.#mayLockRow(callee, call)) this.#noteLock(state, site, 'lock-name');
     },
   };
+
+  noteSend(payload: Value): void {
+    this.#waits.noteSend(payload);
+  }
 
   noteBegin(state: State, begin: Site): void {
     this.#flags.noteStart(state, begin);

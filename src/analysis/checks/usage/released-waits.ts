@@ -8,7 +8,8 @@
  *
  * `await db.insert(row); …; await db.update(row);` releases nothing, because the second call has an argument.
  * That is allowed only after a timer's claim: a write or an attempt whose result decides whether the tick
- * runs. It makes no difference whether the object comes from a library, another module or an injection.
+ * runs, and does not go into its records. It makes no difference whether the object comes from a library,
+ * another module or an injection.
  */
 import { addTo } from '../../../support/multimap.js';
 import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
@@ -69,7 +70,9 @@ export class ReleasedWaits {
   readonly #callees = new Map<Site, Value | undefined>();
   /** For each wait, the calls that may release it. */
   readonly #releases = new Map<Site, Set<Site>>();
-  readonly #claims = new Set<Site>();
+  /** The claims, each with the values that its test reads. */
+  readonly #claims = new Map<Site, readonly Value[]>();
+  readonly #claimsOfRecords = new Set<Site>();
   /** For each test, its results on the paths to a begin. Undefined stands for a path without that test. */
   readonly #results = new Map<Site, Set<boolean | undefined>>();
 
@@ -96,7 +99,20 @@ export class ReleasedWaits {
     this.noteWait(result, site);
     this.#results.set(site, this.#results.get(site) ?? new Set());
     const name = methodNameOf(calleeOf(result));
-    if (looksLikeAttempt(name) || looksLikeWriting(name) || hasWritingSql(result)) this.#claims.add(site);
+    if (looksLikeAttempt(name) || looksLikeWriting(name) || hasWritingSql(result)) {
+      this.#claims.set(
+        site,
+        partsOf(test).filter((part) => (this.interpreter.awaited.get(part) ?? part) === result),
+      );
+    }
+  }
+
+  /** A claim of the rows to send is no lock, because the next tick claims other rows. */
+  noteSend(payload: Value): void {
+    const sent = partsOf(payload);
+    for (const [test, results] of this.#claims) {
+      if (results.some((result) => sent.includes(result))) this.#claimsOfRecords.add(test);
+    }
   }
 
   noteBegin({ facts }: State): void {
@@ -132,9 +148,8 @@ export class ReleasedWaits {
    */
   lockOf(entry: Site, call: Site | undefined): Site | undefined {
     const isRelease = (site: Site): boolean => entrySiteOf(site) === entry && (!call || isWithin(site, call));
-    return [...this.#releases].find(
-      ([wait, sites]) =>
-        entrySiteOf(wait) === entry && !this.#decidesNothing(wait) && [...sites].some(isRelease),
-    )?.[0];
+    const mayLock = (wait: Site): boolean =>
+      entrySiteOf(wait) === entry && !this.#decidesNothing(wait) && !this.#claimsOfRecords.has(wait);
+    return [...this.#releases].find(([wait, sites]) => mayLock(wait) && [...sites].some(isRelease))?.[0];
   }
 }

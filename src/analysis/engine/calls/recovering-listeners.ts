@@ -281,3 +281,21 @@ const searchOf = oncePer(({ project }: Interpreter) => {
 /** Like {@link hasRecoveringListener}, for the engine and the checks, which ask once for each path. */
 export const isRecoveredByListener = (interpreter: Interpreter, emission: Emission): boolean =>
   searchOf(interpreter)(JSON.stringify(emission), emission);
+
+/** Whether a listener of a signal awaits something, as a graceful shutdown does before it exits. */
+export function hasWaitingSignalListener({ project }: Interpreter, signal: string): boolean {
+  const linted = { ...project.options, file: project.linted.file };
+  const others = filesListeningTo({ text: signal }, linted).filter((file) => file !== linted.file);
+  const modules = [project.linted, ...others.flatMap((file) => loadModule(file, linted.parser) ?? [])];
+  return modules.some((module) =>
+    instructionsOf(module.functions, 'call').some((call) => {
+      const [event, listener] = call.args;
+      if (!event || !listener || call.path[0] !== 'process' || !LISTENING.test(calleeNameOf(call)))
+        return false;
+      // The name is not known in `for (const name of SIGNALS) process.on(name, stop)`.
+      if ((constantKeyOf(event.value) ?? signal) !== signal) return false;
+      const { functions } = listenerIn(listener, module, linted);
+      return nodesReachedFrom(functions, linted).some(({ code }) => code.op === 'await');
+    }),
+  );
+}

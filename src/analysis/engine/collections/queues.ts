@@ -65,6 +65,7 @@ export function noteRemoval(
 ): void {
   const withCopies = reachableFrom([source], (original) => copies(interpreter).get(original) ?? []);
   for (const value of withCopies) sources(interpreter).add(value).add(untyped(value));
+  interpreter.events.removed(state, source);
   if (state.errors.length === 0) return; // the rest matters only for a resend after an error
   // A queued closure may hold its records through another one, as in `() => task().then(resolve)`.
   const closures = [...reachable(interpreter.values, state, items, 'local')].filter(

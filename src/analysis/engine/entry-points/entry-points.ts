@@ -206,11 +206,12 @@ export class EntryPoints {
     const methods = contentsOf(prototype && shared.get(prototype)).flatMap(functionsIn);
     const concurrency = queue && concurrencyOfDecorator(queue, registering, methods, at.file);
     const middleware = isWrapped ? [values.term('unknown')] : [];
+    const worker = { ...entry, concurrency, middleware, isQueueJob: queue !== undefined };
     if (queue && isSupervised(this.interpreter, entry.callee, queue, supervisor)) {
-      return concurrency === undefined ? undefined : { ...entry, kind: 'callback', concurrency, middleware };
+      return concurrency === undefined ? undefined : { ...worker, kind: 'callback' };
     }
     const isDecoratedWorker = queue !== undefined && registering.options.get('concurrency') !== 0;
-    return kind && { ...entry, kind, concurrency, isScheduled, isController, isDecoratedWorker, middleware };
+    return kind && { ...worker, kind, isScheduled, isController, isDecoratedWorker };
   }
 
   /** If a framework or a platform calls an exported function, the entry point as that calls it. */

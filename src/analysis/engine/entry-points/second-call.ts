@@ -9,7 +9,8 @@
  */
 import { MAX_OPTIONAL_STEPS, MAX_SECOND_CALLS } from '../../coverage-limits.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import { reachable, sharedContents } from '../../domain/reachability.js';
+import { contentsOf } from '../../domain/heap.js';
+import { reachable, sharedAddresses, sharedContents } from '../../domain/reachability.js';
 import { isUninitialised, type Session } from '../../domain/sessions.js';
 import { Site } from '../../domain/sites.js';
 import { newMark, State, type Outcome } from '../../domain/state.js';
@@ -97,6 +98,11 @@ export const errorsWithoutSecondCall = runState(() => new Map<ErrorRecord, Locat
 
 const isReplaced = (error: ErrorRecord): boolean => has(error, Status.Replaced);
 
+const holdsRejection = (state: State): boolean =>
+  sharedAddresses(state)
+    .flatMap((address) => contentsOf(state.heap.get(address)))
+    .some((value) => value.kind === 'promise' && value.isRejected);
+
 const isClosedInLoop = (error: ErrorRecord): boolean => !!error.loop && has(error, Status.ClosedOrReplaced);
 
 const hasReplaced = ({ errors }: Start): boolean => errors.some(isReplaced);
@@ -143,8 +149,13 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
       state.errors.length === 1 &&
       !isReplaced(error) &&
       interpreter.host.outlastsCall(state, error);
+    // The next call shows whether a rejected promise that stays in shared state blocks it. The error of a
+    // `connect()` may have no table, and comes before any begin.
+    const mayBlock = ({ table }: ErrorRecord): boolean =>
+      (table !== undefined || state.sessions.every(({ begin }) => !begin)) && holdsRejection(state);
     const errors = state.errors.filter(
-      (error) => certainErrors.includes(error) || hasWrittenState(error) || mayStayCached(error),
+      (error) =>
+        certainErrors.includes(error) || hasWrittenState(error) || mayStayCached(error) || mayBlock(error),
     );
     const hasEndedShared =
       isCalledAgain &&

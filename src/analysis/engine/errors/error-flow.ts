@@ -4,6 +4,7 @@ import {
   has,
   newError,
   APPLICATION_ERROR,
+  OWN_VARIANT_MASK,
   Status,
   withStatus,
   type ErrorRecord,
@@ -128,7 +129,7 @@ export function surface(state: State, taint: number, recipient: Site): void {
  * Records an error that does not come from Kafka. It is tracked only if it interrupts a transaction or
  * follows a commit.
  */
-function trackApplicationError(state: State, site: Site, thrownAs: Value | undefined): void {
+function trackApplicationError(state: State, site: Site, thrownAs: Value | undefined, mask: bigint): void {
   const session = state.sessions.find(isActive) ?? state.sessions.find(({ phase }) => phase === 'committed');
   if (!session) return;
 
@@ -139,8 +140,7 @@ function trackApplicationError(state: State, site: Site, thrownAs: Value | undef
       site,
       call: undefined,
       begin: session.begin,
-      // An application error has a single variant.
-      mask: 1n,
+      mask,
       payloads,
       commit: session.end,
       doubt: isCommitted ? session.doubt : undefined,
@@ -151,8 +151,13 @@ function trackApplicationError(state: State, site: Site, thrownAs: Value | undef
 }
 
 /** The outcome of unknown code that throws. */
-export function throwApplicationError(interpreter: Interpreter, state: State, site: Site): Outcome {
-  trackApplicationError(state, site, undefined);
+export function throwApplicationError(
+  interpreter: Interpreter,
+  state: State,
+  site: Site,
+  variants = OWN_VARIANT_MASK,
+): Outcome {
+  trackApplicationError(state, site, undefined, variants);
   return throwing(state, interpreter.values.term('error', [], { taint: APPLICATION_ERROR }));
 }
 
@@ -171,7 +176,7 @@ export function onThrow(interpreter: Interpreter, state: State, value: Value, si
   let taint = errorsIn(interpreter, state, [value]);
   if (taint === 0) {
     taint = caughtErrors(state);
-    if (state.errors.length === 0) trackApplicationError(state, site, value);
+    if (state.errors.length === 0) trackApplicationError(state, site, value, OWN_VARIANT_MASK);
     state.updateErrors((error) => (error.bit & taint ? { ...error, thrownAs: value } : error));
   }
   markPropagating(state, taint);

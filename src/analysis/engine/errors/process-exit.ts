@@ -2,6 +2,7 @@
 import type { Outcome } from '../../domain/state.js';
 import { shapeOf, type Value } from '../../domain/values.js';
 import type { Invocation, Interpreter } from '../interpreter.js';
+import { noteExit } from './late-exits.js';
 
 export function exitProcess(
   interpreter: Interpreter,
@@ -9,6 +10,7 @@ export function exitProcess(
   isAssumed = false,
 ): Outcome[] {
   const { entry } = interpreter;
+  noteExit(interpreter, state);
   if (entry) {
     interpreter.host.exit({
       state,

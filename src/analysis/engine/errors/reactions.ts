@@ -22,7 +22,7 @@ const interned = runState(() => new Map<string, Reaction>());
 const LITERAL_DEPTH = 2;
 
 /** The constants and errors in a value, as text. Any other part is left empty. */
-function literalsOf(value: Value, depth: number): string {
+export function literalsOf(value: Value, depth: number): string {
   if (value.kind === 'constant') return String(value.value);
   // A logger's result counts as `undefined`, so `turn.catch(log)` gives the same as `turn.catch(() => {})`.
   if (nameIn(value, 'logger-result') !== undefined) return 'undefined';

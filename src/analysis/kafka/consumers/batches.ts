@@ -18,7 +18,7 @@ export const isBatchPayload = (shape: ReturnType<typeof shapeOf>): boolean =>
 /** Whether an entry point is a consumer's `eachBatch`. */
 export const isBatchHandler = (entry: Entry | undefined): boolean => isBatchPayload(entry?.shapes?.[0]);
 
-const isBatch = (value: Value | undefined): boolean =>
+export const isBatch = (value: Value | undefined): boolean =>
   isBatchPayload(shapeOf(objectWithField(value, 'batch')));
 
 /** Whether a value is `batch.messages`. */

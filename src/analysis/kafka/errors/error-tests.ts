@@ -1,7 +1,13 @@
 /* Splits the set of variants that an error can be by a condition on it. */
-import { profileOf } from '../../../clients/index.js';
+import { profileOf, type ErrorVariant } from '../../../clients/index.js';
 import { DoubtReason, withDoubt } from '../../domain/doubts.js';
-import { joinChoices, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import {
+  joinChoices,
+  OWN_VARIANT_MASK,
+  REBALANCE_MASK,
+  type ErrorRecord,
+  type ErrorOrigin,
+} from '../../domain/errors.js';
 import { errorNamedIn, type TestedError } from '../../domain/named-tests.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -11,6 +17,7 @@ import type { Split } from '../../engine/conditions.js';
 import type { Location } from '../../ir/instructions.js';
 import { categoryOfCode, type Settings } from '../../../settings.js';
 import type { Category } from '../../../taxonomy/index.js';
+import { rebalanceErrorOf } from '../consumers/heartbeats.js';
 import { Evaluation, isOwnClassTest, OWN_VARIANT } from './evaluation.js';
 import { respellingIn, type Respelling } from './own-error-names.js';
 
@@ -24,9 +31,6 @@ export interface Answers {
 
 /** The variants that are assumed to pass a test that is never true, such as one for a misspelt name. */
 export type AssumedPasses = (condition: Term, site: Site, origin: ErrorOrigin) => bigint;
-
-/** An error of the application has a single variant. */
-const OWN_VARIANT_MASK = 1n;
 
 /** One side of a branch on an error. */
 interface Side {
@@ -94,8 +98,13 @@ export class ErrorTests {
   #answersOf(condition: Term, error: ErrorRecord, reference: VariantTable | undefined): Answers {
     if (error.table || !reference) return this.answers(condition, error);
 
-    const answer = new Evaluation(OWN_VARIANT, reference, error.bit, this.settings).holds(condition);
-    const maskIf = (expected: boolean): bigint => (answer === expected ? OWN_VARIANT_MASK : 0n);
+    const holdsFor = (variant: ErrorVariant): boolean | undefined =>
+      new Evaluation(variant, reference, error.bit, this.settings).holds(condition);
+    const ofOwnError = holdsFor(OWN_VARIANT);
+    const rebalance = rebalanceErrorOf(reference.client);
+    const ofRebalance = rebalance ? holdsFor(rebalance) : ofOwnError;
+    const maskIf = (expected: boolean): bigint =>
+      (ofOwnError === expected ? OWN_VARIANT_MASK : 0n) | (ofRebalance === expected ? REBALANCE_MASK : 0n);
     return { yes: maskIf(true), no: maskIf(false), guessed: 0n };
   }
 
@@ -109,7 +118,8 @@ export class ErrorTests {
     const answers = this.#answersOf(condition, error, reference);
     if (answers.guessed) for (const origin of error.origins) this.guessed.add(origin.site.at);
     // `?.`, `??` and a test that every variant passes, such as `instanceof Error`, do not tell errors apart.
-    const isChoice = condition.op !== 'nullish' && answers.yes !== (error.table?.all ?? OWN_VARIANT_MASK);
+    const all = error.table?.all ?? OWN_VARIANT_MASK | REBALANCE_MASK;
+    const isChoice = condition.op !== 'nullish' && answers.yes !== all;
     const origins = error.origins.flatMap((origin) => this.#splitOrigin(origin, answers, side, isChoice));
     return { ...error, origins };
   }

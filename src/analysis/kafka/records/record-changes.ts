@@ -117,3 +117,13 @@ export const isRefetched = (payload: Term | undefined, error: ErrorRecord): bool
 /** Whether the path has taken another element of a collection, or another record, since the error. */
 export const hasAdvanced = ({ invalidated }: ErrorRecord): boolean =>
   invalidated.some(({ op }) => op === 'advanced' || op === 'consumed');
+
+/** Whether a loop has taken another element since the error, and the failed records were made from the last. */
+export function hasLeftRecordsBehind(
+  interpreter: Interpreter,
+  error: ErrorRecord,
+  origin: ErrorOrigin,
+): boolean {
+  const freshTerms = origin.payloads.flatMap((payload) => freshTermsOf(inputsOf(interpreter, payload)));
+  return hasAdvanced(error) && freshTerms.some((term) => term.op !== 'await' && wasInvalidated(error, term));
+}

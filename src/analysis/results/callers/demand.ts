@@ -144,7 +144,7 @@ export function hazardOfUntraced(
 
   const layer = new CallerLayer(module, uses, [target, ...publishers.importsOf(file)], publishers);
   // If the callee leaves nothing to do, the hazards of the function around it are those of other calls.
-  if (untraced.every((use) => layer.obligationsOf(use) === 0)) return undefined;
+  if (untraced.every((use) => (layer.obligationsOf(use) & ~Obligation.DoubtReturn) === 0)) return undefined;
   return hazardsOf(layer)
     .filter(isWorthNoting)
     .find(({ use }) => callers.has(use.name) || untraced.some(({ call }) => encloses(use.call.at, call.at)));

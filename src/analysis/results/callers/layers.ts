@@ -17,7 +17,7 @@ import { importedAccess } from '../../selection/reach.js';
 import { dependenciesOf } from '../../selection/transaction-files.js';
 import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
 import type { PublisherCallee, Publishers } from './publishers.js';
-import { hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.js';
+import { goesOnAfterError, hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.js';
 
 export const layersOf = oncePer((publishers: Publishers) =>
   oncePer((module: IrModule): CallerLayer => {
@@ -25,6 +25,12 @@ export const layersOf = oncePer((publishers: Publishers) =>
     return new CallerLayer(module, uses, publishers.importsOf(module.file), publishers);
   }),
 );
+
+/** Adds what a call leaves to the code after it, if a handler in its function may end a failure. */
+export const withCaughtErrors = (use: CallUse, obligations: number): number =>
+  obligations & Obligation.HandleErrors && goesOnAfterError(use)
+    ? obligations | Obligation.DoubtReturn
+    : obligations;
 
 /** A module that calls a publisher, directly or not. */
 export class CallerLayer {
@@ -126,10 +132,10 @@ export class CallerLayer {
     const known = caller.#known;
     if (!known.has(fn)) {
       known.set(fn, this.allObligations);
-      const left = this.#usesIn(fn).map(
-        (use) =>
-          this.obligationsOf(use, caller) & ~(hidesErrors(use, this.module) ? Obligation.HandleErrors : 0),
-      );
+      const left = this.#usesIn(fn).map((use) => {
+        const obligations = withCaughtErrors(use, this.obligationsOf(use, caller));
+        return hidesErrors(use, this.module) ? obligations & ~Obligation.HandleErrors : obligations;
+      });
       if (left.length > 0) known.set(fn, combined(left));
     }
     return known.get(fn) ?? this.allObligations;
@@ -142,7 +148,7 @@ export class CallerLayer {
   #leftToImporters(fn: IrFunction, caller: CallerLayer): number {
     const inherited = this.#leftBy(fn, caller);
     const mayDischarge =
-      (inherited & ~Obligation.HandleErrors) !== 0 && // `#leftBy` has already judged `HandleErrors`
+      (inherited & ~(Obligation.HandleErrors | Obligation.DoubtReturn)) !== 0 && // `#leftBy` has judged these two
       // In a cycle, each of two runs would wait for the other.
       this.publishers.isAbove(caller.module.file, this.module.file) &&
       this.uses.some((use) => this.calleesOf(use).some(({ module }) => this.publishers.has(module.file)));

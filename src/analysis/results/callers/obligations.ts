@@ -20,10 +20,16 @@ export const Obligation = {
   Recover: 4,
   /** They do a part of the transaction, or it was not fully analysed. */
   TakePart: 8,
+  /** It can return normally after a failure, so they must not take its return for a commit. */
+  DoubtReturn: 16,
 } as const;
 
 export const ALL_OBLIGATIONS =
-  Obligation.HandleErrors | Obligation.Serialise | Obligation.Recover | Obligation.TakePart;
+  Obligation.HandleErrors |
+  Obligation.Serialise |
+  Obligation.Recover |
+  Obligation.TakePart |
+  Obligation.DoubtReturn;
 
 /** With one of these, nearly any code in a caller can matter. */
 export const OPEN_ENDED = Obligation.Recover | Obligation.TakePart;
@@ -36,14 +42,18 @@ export const combined = (sets: Iterable<number>): number => [...sets].reduce((al
 const RECOVERIES: readonly Fate[] = ['exits', 'replaced', 'discarded'];
 
 /** The obligations that follow from one failure, and from what then becomes of the producer. */
-function obligationsAfter({ fate, origins }: FateRecord, { assumptions, contexts }: Run): number {
+function obligationsAfter({ fate, origins, isFailure }: FateRecord, { assumptions, contexts }: Run): number {
   // The analysis of a caller does not explore a failed abort in another file.
   if (fate === 'exits' || origins.every(({ call }) => call?.table.operation === 'abort')) return 0;
   // A closed producer counts as replaced if its client was only inferred, as for a global one, whose
   // replacement cannot be seen. It also does if each call starts by connecting the object that owns it.
   const isRenewed = assumptions.size > 0 || origins.every(({ site }) => contexts.get(site)?.connectsOwner);
   const isRecovered = RECOVERIES.includes(fate) || (fate === 'closed' && isRenewed);
-  return Obligation.HandleErrors | (isRecovered ? 0 : Obligation.Recover);
+  return (
+    Obligation.HandleErrors |
+    (isRecovered ? 0 : Obligation.Recover) |
+    (isFailure ? 0 : Obligation.DoubtReturn)
+  );
 }
 
 /** The entry points that were cut, or that give their transaction or its errors to unknown code. */
@@ -61,14 +71,17 @@ function incompleteEntriesIn({ unfinishedEntries, limits, escapes }: Run): Reado
  * the transaction, sends its caller's offsets, or was not analysed to its end.
  */
 export function obligationsIn(run: Run): Obligations {
-  const { operations, contexts, continued, fates } = run;
+  const { operations, contexts, continued, fates, reports } = run;
   const incomplete = incompleteEntriesIn(run);
+  const blocked = new Set(reports.flatMap(({ kind, call }) => (kind === 'blocked' ? entrySiteOf(call) : [])));
 
   function obligationsAt(site: Site, call: OperationCall, mayBeSerialised: boolean): number {
     const isBegin = call.table.operation === 'begin';
     const steps = continued.get(isBegin ? site : (call.begin ?? site));
     const isSelfContained = steps?.has('send') && steps.has('commit') && !steps.has('sendOffsets');
     if (!isSelfContained || incomplete.has(entrySiteOf(site))) return ALL_OBLIGATIONS;
+    // Only an exit helps a function that a failure leaves blocked.
+    if (blocked.has(entrySiteOf(site))) return ALL_OBLIGATIONS & ~Obligation.TakePart;
     return isBegin && !mayBeSerialised ? Obligation.Serialise : 0;
   }
 

@@ -98,6 +98,20 @@ export function hidesErrors({ call, block, fn }: CallUse, { functions }: IrModul
   return handler.blocks.every((next) => onlyLogs(next, handler)) && chainedTo(chained, fn) === undefined;
 }
 
+/** Whether a handler of a call's errors may lead to the code that follows a success. */
+export function goesOnAfterError({ call, block, fn }: CallUse): boolean {
+  if (!call.isAwaited) return chainedTo(call, fn)?.path.at(-1) === 'catch';
+  // A `finally` block is a handler too, but it throws the error again.
+  const catches = ({ instructions }: Block): boolean =>
+    instructions.some((code) => code.op === 'catch' && !code.isFinally);
+  const handlers = [...reachableFrom([block], ({ handler }) => (handler ? [handler] : []))]
+    .slice(1)
+    .filter(catches);
+  return [...reachableFrom(handlers, successorsOf)].some(
+    ({ terminator }) => terminator.op === 'return' || terminator.op === 'repeat',
+  );
+}
+
 /** Whether a function may return normally after it has caught an error. */
 export function maySwallowErrors({ names, blocks }: IrFunction): boolean {
   if (names.has('catch')) return true;

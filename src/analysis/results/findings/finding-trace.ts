@@ -113,6 +113,7 @@ function failureSteps(origin: ErrorOrigin, error: NamedError | undefined): Trace
 const isOmission = ({ kind, detail }: CheckReport): boolean =>
   kind === 'swallowed' ||
   kind === 'missing-rewind' ||
+  kind === 'ignored-failure' ||
   detail === 'hidden-failure' ||
   detail === 'hidden-doubt';
 
@@ -157,6 +158,15 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
       ...failure.slice(0, 1),
       [site, 'the promise is returned without `await`'],
       [related, `this handler ${action}`],
+    ];
+  }
+  if (kind === 'ignored-failure') {
+    return [...withOmission(failure, report, action), [related, 'this runs as it does after a commit']];
+  }
+  if (detail === 'late-exit') {
+    return [
+      ...withOmission(failure, report, action),
+      [related, 'this exits only after the handler has returned'],
     ];
   }
   if (isOmission(report)) return withOmission(failure, report, action);

@@ -10,4 +10,5 @@ export const DOUBT_REASONS: Readonly<Record<DoubtReason, UnseenReason>> = {
   [DoubtReason.UnknownHandler]: 'unknown-code',
   [DoubtReason.Unsettled]: 'unsettled',
   [DoubtReason.NeverTrue]: 'error-test',
+  [DoubtReason.LateExit]: 'unsettled',
 };

@@ -39,6 +39,8 @@ const CONTEXTS: Readonly<Record<string, (code: string) => string>> = {
   '': (code) => `${CONNECTED}\nexport async function run(record, records, deadLetter) { ${begun(code)} }`,
   'as a module': (code) => `${KAFKA}\n${code}`,
   'in a route': (code) => `${CONNECTED}\napp.post('/', async ({ body: record }) => { ${code} });`,
+  'in a route with a queue': (code) =>
+    `${CONNECTED}\nlet tail = Promise.resolve();\napp.post('/', async ({ body: record }) => { ${code} });`,
   'in a route, with that rule off': (code) =>
     `${CONNECTED}\napp.post('/', async ({ body: record }, res) => { ${code} });`,
   'in eachMessage': (code) => `${CONNECTED}

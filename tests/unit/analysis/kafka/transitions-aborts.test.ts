@@ -104,13 +104,13 @@ describe("a successful abort with Confluent's client", () => {
       for (const body of [transaction(abort), `for (;;) { const record = await next(); ${listing} }`]) {
         const code = `${CREATIONS.confluent} const producer = make(); await producer.connect(); ${body}`;
 
-        expect(rulesIn(code).includes('require-application-recoverable-path')).toBe(isReported);
+        // With the exit the producer works, and what remains is the dropped record.
+        expect(lint(code, 'job.js').some(({ message }) => message.includes('unusable'))).toBe(isReported);
       }
     },
   );
 
-  // knownMiss: the producer works, and a loop that skips a record looks like one that tries it again later.
-  it.fails('reports a script that only aborts and logs, although a refusal would end it', () => {
+  it('reports a script that only aborts and logs, although a refusal would end it', () => {
     const code = `${CREATIONS.confluent}
       const producer = make();
       await producer.connect();
@@ -180,5 +180,8 @@ it('knows that no transaction is active after a failed begin', () => {
       await producer.commit();
     }`;
 
-  expect(rulesIn(code)).toEqual([]);
+  // The abort is not refused, so only the skipped record is reported.
+  expect(lint(code, 'job.js').map(({ message }) => message)).toEqual([
+    expect.stringContaining('so the program goes on as if the records were committed'),
+  ]);
 });

@@ -68,16 +68,16 @@ describe('the removal of a resend', () => {
       'marks the work as done',
       'export async function relay(row, store) { await publish(row).catch((e) => store.note(e)); await db.done(row); }',
     ],
-    [
-      'goes on to the next record',
-      'export async function all(rows) { for (const row of rows) await publish(row).catch((e) => reporter.notify(e)); }',
-    ],
   ])('is suggested if a caller in another file %s', (_, caller) => {
     expect(offerFor({ send }, caller)).toBe(SEND_ONCE);
   });
 
   it.each([
     ['only logs', LOGS],
+    [
+      'alerts, and goes on to the next record',
+      'export async function all(rows) { for (const row of rows) await publish(row).catch((e) => reporter.notify(e)); }',
+    ],
     ['drops the promise', route('void publish(req.body); res.sendStatus(202);')],
     [
       'settles all promises',

@@ -58,6 +58,8 @@ function generatorOf(producer: Value): IrFunction | undefined {
 
 const isImmediateStop = ({ time, kind }: ProducerUse): boolean => time === 'at-once' && kind === 'stops';
 
+const isEnd = ({ kind }: ProducerUse): boolean => kind === 'ends' || kind === 'stops';
+
 /** Whether a write stores a boolean, or a value that is derived from an error. */
 function storesFlagOrError({ kind, value }: Reaction): boolean {
   if (kind !== 'store' || !value) return false;
@@ -325,6 +327,44 @@ export class Fates {
     const isGivenUp =
       this.#nextCallDoes('replaces', error, origin) || this.#nextCallDoes('closes', error, origin);
     return isGivenUp && this.#recovers(error, origin) !== 'no';
+  }
+
+  /** Whether every path of the next call ends without a transaction. Undefined if no such call was made. */
+  isNextCallBlocked(error: ErrorRecord, origin: ErrorOrigin): boolean | undefined {
+    const uses = this.#uses.after(origin).filter((use) => use.error === error && use.time === 'next-call');
+    return uses.length > 0 ? uses.every(({ kind }) => kind === 'ends') : undefined;
+  }
+
+  /** What shows that a failure may be meant to end all work: a stop, a flag, an event or unknown code. */
+  deliberateStopAfter(origin: ErrorOrigin): SilenceReason | undefined {
+    const stop = this.#uses
+      .after(origin)
+      .find(({ kind, time }) => kind === 'stops' && time !== 'next-iteration');
+    return (
+      silenceReasonAt(stop?.site, 'stops') ??
+      silenceReasonAt(this.effectsOf(origin).find(storesFlagOrError)?.site, 'shared-write') ??
+      this.possibleExitAfter(origin)
+    );
+  }
+
+  /** The flag that a failure sets, if every path of the next call ends: `if (isStopping) return;` */
+  refusalOfNextCall(error: ErrorRecord, origin: ErrorOrigin): SilenceReason | undefined {
+    const uses = this.#uses.after(origin).filter((use) => use.error === error && use.time === 'next-call');
+    const flag = uses.length > 0 && uses.every(isEnd) && this.effectsOf(origin).find(storesFlagOrError);
+    return silenceReasonAt(flag && flag.site, 'refuses-next');
+  }
+
+  /** Where the next call may end because of what a failure has written: `if (failed.has(topic)) return;` */
+  possibleRefusalOfNextCall(origin: ErrorOrigin): SilenceReason | undefined {
+    const uses = this.#uses.after(origin).filter(({ time }) => time === 'next-call');
+    const mayRefuse = (use: ProducerUse): boolean =>
+      isEnd(use) && (use.readsFailureState || use.branches.length > 0);
+    // No second call follows some failures. Any flag that is tested may then refuse it.
+    const isRefusal = (effect: Reaction): boolean =>
+      uses.length > 0
+        ? effect.kind === 'store' && uses.some(mayRefuse)
+        : storesFlagOrError(effect) && isWriteTested(this.interpreter, effect.site);
+    return silenceReasonAt(this.effectsOf(origin).find(isRefusal)?.site, 'refuses-next');
   }
 
   /** Whether another call of the entry point would get the same producer. */

@@ -21,6 +21,7 @@ import { reactionsTo } from '../../../engine/errors/reactions.js';
 import type { Exit, Interpreter } from '../../../engine/interpreter.js';
 import type { Observer } from '../../../kafka/events.js';
 import { isGuarded } from '../../queries/sole-error.js';
+import { isUnusedEffect } from './unused-effects.js';
 
 /** A path from a refused abort to the end of its entry point, or to the next begin. */
 export interface Refusal {
@@ -81,6 +82,7 @@ export class RefusedAborts implements Observer {
     const { abortError } = refusal;
     return abortError.origins.every((origin) =>
       reactionsTo(this.interpreter, origin).some((effect) => {
+        if (isUnusedEffect(this.interpreter, effect.site)) return false;
         const isShared = this.isAlsoAfterSuccess(refusal, effect);
         if (isShared !== undefined) return !isShared;
         return isGuarded(abortError) && origin.handler !== undefined && isWithin(effect.site, origin.handler);
@@ -106,7 +108,7 @@ export class RefusedAborts implements Observer {
       this.#hasOwnEffect(refusal) ||
       this.#isActedOn(refusal) ||
       // A path behind an undecided test may be infeasible: `if (isStopping) return; process.exit(1);`
-      abortError.origins.every(({ doubt }) => doubt !== undefined) ||
+      abortError.origins.every(({ doubt }) => doubt && !isUnusedEffect(this.interpreter, doubt.site)) ||
       this.isRecoverySeen(error, origin)
     );
   }

@@ -19,8 +19,9 @@ describe('with pruning forced on for every run', () => {
     expect(reports.map(({ rule, line }) => `${rule} ${line}`)).toEqual([]);
   });
 
-  it('loses only the reports in lost-reports.txt', async () => {
+  it('adds no report, and loses only those in lost-reports.txt', async () => {
     const lost: string[] = [];
+    const added: string[] = [];
     let total = 0;
     for (const { name, text } of labelledPrograms.filter(({ labels }) => labels.length > 0)) {
       const reportsWith = (steps: number): string[] =>
@@ -30,11 +31,13 @@ describe('with pruning forced on for every run', () => {
       const [all, forced] = [reportsWith(Infinity), reportsWith(0)];
       total += all.length;
       lost.push(...all.filter((report) => !forced.includes(report)));
+      added.push(...forced.filter((report) => !all.includes(report)));
     }
     // The total is not in the file, so that a new program changes that only if it loses a report.
     console.info(`Forced pruning loses ${lost.length} of ${total} reports.`);
     const summary = `Forced pruning loses ${lost.length} reports on the labelled programs:`;
 
+    expect(added).toEqual([]);
     await expect([summary, ...lost.sort(), ''].join('\n')).toMatchFileSnapshot('lost-reports.txt');
   }, 600_000);
 
@@ -50,7 +53,7 @@ describe('with pruning forced on for every run', () => {
         .flatMap((name) => project.lint(name).map((rule) => `${name} ${rule}`));
     };
     const forced = withCostlySteps(0, reports);
-    const usual = forced.length > 0 ? reports() : [];
+    const usual = forced.length > 0 ? withCostlySteps(Infinity, reports) : [];
 
     expect(forced.filter((report) => !usual.includes(report))).toEqual([]);
   });

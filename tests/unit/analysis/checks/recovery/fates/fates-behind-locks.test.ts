@@ -1,7 +1,7 @@
 /* A lock or a queue around a publisher changes no verdict on its handler. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../../harness/lint.js';
+import { lint, rulesIn } from '../../../../../harness/lint.js';
 import { blocksUnder } from '../../../../../harness/manual/rule-documents.js';
 import { mainRulesIn, SWALLOWED } from '../../../../../harness/main-rules.js';
 import { KAFKAJS, transaction } from '../../../../../harness/twins.js';
@@ -106,6 +106,8 @@ const KNOWN_MISSES = [
 
 /** The lock's own loop is seen to reuse the producer, which is the more specific report. */
 const REUSE = 'a list of jobs: a commit without the recovery';
+/** This twin recovers, but `job.resolve()` then confirms the failed records. */
+const RECEIPT = 'a list of jobs: a logged error';
 
 describe.each(Object.entries(LOCKS))('behind %s', (lock, [state, locked]) => {
   const program = (body: string): string => `${KAFKAJS} ${state} let producer; let isStale = false;
@@ -118,8 +120,10 @@ describe.each(Object.entries(LOCKS))('behind %s', (lock, [state, locked]) => {
     export async function publish(messages) { ${locked} }`;
 
   it.each(Object.entries(FORMS))('tells %s from its twin', (form, [incorrect, correct]) => {
-    expect(lint(program(correct), 'program.ts')).toEqual([]);
     const name = `${lock}: ${form}`;
+    expect(rulesIn(program(correct), 'program.ts')).toEqual(
+      name === RECEIPT ? ['require-transaction-end'] : [],
+    );
     if (name === REUSE) {
       expect(lint(program(incorrect), 'program.ts')).toMatchObject([{ rule: 'no-defunct-producer-reuse' }]);
     } else {

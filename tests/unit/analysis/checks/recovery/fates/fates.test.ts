@@ -287,8 +287,9 @@ describe('a failure stops the program', () => {
     });`;
 
   it('a listener that the handler adds is executed', () => {
+    // The producer is recovered, but the route responds as it does after a commit.
     expect(rulesFor(responding('() => process.exit(1)'))).toEqual([]);
-    expect(rulesFor(responding('renew'))).toEqual([]);
+    expect(rulesFor(responding('renew'))).toEqual(['require-transaction-end']);
     expect(rulesFor(responding("() => console.log('sent')"))).toEqual(SWALLOWED);
   });
 });

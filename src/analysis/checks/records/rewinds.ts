@@ -1,18 +1,21 @@
 /* Tells whether a consumer may have gone back to its committed offsets after an error. */
-import { has, newStatus, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
+import { has, newStatus, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
+import { stops } from '../../domain/stopping-methods.js';
+import { shapeOf } from '../../domain/values.js';
 import { isSubset } from '../../domain/variants.js';
 import { caughtErrors, mark } from '../../engine/errors/error-flow.js';
+import { isInBackground } from '../../engine/errors/late-exits.js';
+import type { Interpreter } from '../../engine/interpreter.js';
 import { kindOf } from '../../kafka/api.js';
-import type { ClientCall } from '../../kafka/events.js';
-import { certainOrigins } from '../check.js';
-import { soleError } from '../queries/sole-error.js';
+import { isConsumer } from '../../kafka/consumers/polled-consumers.js';
+import type { ClientCall, Observer } from '../../kafka/events.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import type { Fates } from '../recovery/fates/fates.js';
+import { DISCARDED } from './dead-letters.js';
 
 /** The consumer may have been rewound since the error. */
-export const REWOUND = newStatus();
+const REWOUND = newStatus();
 
 /** The methods of a consumer that leave its position alone. */
 const READ_ONLY: ReadonlySet<string> = new Set([
@@ -30,17 +33,8 @@ const READ_ONLY: ReadonlySet<string> = new Set([
  * Any call on the consumer that does more than read may be the rewind, such as a seek, a new assignment or a
  * new stream.
  */
-export const mayRewind = ({ receiver, method, name }: ClientCall): boolean =>
+const mayRewind = ({ receiver, method, name }: ClientCall): boolean =>
   kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name);
-
-/** The origins of a path's only error, if its transaction is discarded, and the consumer is not stopped. */
-export function abortedOrigins(fates: Fates, state: State, error: ErrorRecord): ErrorOrigin[] {
-  // Closing or replacing the producer discards the transaction too, and neither stops nor rewinds a consumer.
-  const isDiscarded = error.abort !== undefined || has(error, Status.ClosedOrReplaced);
-  const isOnlyError = state.errors.length <= 1 || soleError(state) === error;
-  if (!isDiscarded || !isOnlyError || fates.isStopping(state) || has(error, Status.Reused)) return [];
-  return certainOrigins(error, error.table?.raised);
-}
 
 export class Rewinds {
   /**
@@ -51,17 +45,43 @@ export class Rewinds {
   /** For each failed operation, a call on its paths that may rewind. */
   readonly #calls = new Map<Site, Site>();
 
+  constructor(private readonly interpreter: Interpreter) {}
+
+  readonly observer: Observer = {
+    // A new consumer starts from the committed offsets.
+    createdConsumer: ({ state, site }) => {
+      this.#note(state, site, false);
+    },
+    // Unknown code that gets a client after an error may rewind the consumer.
+    escaped: (state, values, site) => {
+      const getsClient =
+        state.errors.length > 0 && [...values].some((value) => shapeOf(value)?.is === 'client');
+      if (getsClient) this.#note(state, site, false);
+    },
+    // A wrapper's consumer is not recognised, so any unknown `seek…` method counts as a seek.
+    calledUnknown: (_callee, { state, site, code, receiver }) => {
+      const name = code?.path.at(-1) ?? '';
+      const closesConsumer = stops(name, 'polled-consumer') && isConsumer(this.interpreter, receiver);
+      if (closesConsumer || name.startsWith('seek')) this.#note(state, site, !closesConsumer);
+    },
+    called: (call) => {
+      if (mayRewind(call)) this.#note(call.invocation.state, call.invocation.site, call.name === 'seek');
+    },
+  };
+
   /**
    * Records a call that may rewind. A seek, or a call in the error's handler, also counts for the other paths
    * of the same variants.
    */
-  note(state: State, at: Site, isSeek: boolean): void {
+  #note(state: State, at: Site, isSeek: boolean): void {
+    state.marks &= ~DISCARDED;
     mark(state, caughtErrors(state), REWOUND);
     for (const { site, mask, handler } of state.errors.flatMap(({ origins }) => origins)) {
       if (isSeek || !this.#calls.has(site)) {
         this.#calls.set(site, at);
       }
-      if (isSeek || (handler && isWithin(at, handler))) {
+      // The `consumer.disconnect()` of a shutdown that has waited for something else comes too late.
+      if (isSeek || (handler && isWithin(at, handler) && !isInBackground(state))) {
         this.#variants.set(site, (this.#variants.get(site) ?? 0n) | mask);
       }
     }

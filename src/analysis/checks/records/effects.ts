@@ -1,0 +1,83 @@
+/*
+ * Describes the calls and writes of a program, so that two paths can be compared. Logging, counting, waiting
+ * and alerting are left out, because they change nothing for a record.
+ */
+import { structuralValueOf } from '../../domain/reachability.js';
+import type { Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import {
+  constantTextOf,
+  fieldNameOf,
+  Flag,
+  hasFlag,
+  libraryNameOf,
+  shapeOf,
+  type Value,
+} from '../../domain/values.js';
+import { pathOfTerm } from '../../engine/calls/calls.js';
+import { writtenPath } from '../../engine/calls/logger-calls.js';
+import { literalsOf } from '../../engine/errors/reactions.js';
+import { stackOf, type Interpreter, type Invocation } from '../../engine/interpreter.js';
+import { looksLikeAlert } from '../../name-guesses/alerts.js';
+import { loggingNamedBy } from '../../name-guesses/logging.js';
+import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
+
+/** A call, a write, or the end of an entry point. */
+export interface Effect {
+  /** Undefined for a removal from a collection, and for the end of an entry point. */
+  readonly site: Site | undefined;
+  /** Equal for the same code with the same constants and errors. `mark(row, 'failed')` has its own. */
+  readonly key: string;
+  /** Equal only if the unknown values are the same too. */
+  readonly exactKey: string;
+}
+
+/** @param subject - Names the effect, if its site does not. */
+export function effectOf(
+  { values }: Interpreter,
+  state: State,
+  site: Site | undefined,
+  parts: readonly Value[],
+  subject = String(site?.id),
+): Effect {
+  const contents = parts.map((part) => structuralValueOf(values, state, part));
+  return {
+    site,
+    key: `${subject} ${contents.map((part) => literalsOf(part, Infinity)).join()}`,
+    exactKey: `${subject} ${contents.map(({ id }) => id).join()}`,
+  };
+}
+
+export const pathOfCall = (callee: Value, call: Invocation): readonly string[] =>
+  writtenPath(call) ?? pathOfTerm(callee);
+
+/** The name in `ALERT_URL` or `settings.slackUrl`, or a literal address. */
+const addressIn = (value: Value | undefined): string | undefined =>
+  value && (fieldNameOf(value) ?? libraryNameOf(value) ?? constantTextOf(value)?.match(/^https?:\S+/)?.[0]);
+
+/** Whether a call is named like an alert, or is made by a function that is, as `notify(error)` is. */
+function isAlert(callee: Value, call: Invocation): boolean {
+  const isAlertingFunction = stackOf(call.frame).some(
+    ({ errors, closure }) => errors.length > 0 && looksLikeAlert([closure.fn.name ?? '']),
+  );
+  return isAlertingFunction || looksLikeAlert(pathOfCall(callee, call), addressIn(call.args[0]));
+}
+
+/** Whether a call of unknown code logs, counts, waits, asks or alerts. */
+export function onlyObserves(callee: Value, call: Invocation): boolean {
+  const path = pathOfCall(callee, call);
+  const isLikeLogLine = true; // go by the name alone, whatever the arguments are
+  return (
+    loggingNamedBy(path, isLikeLogLine) !== undefined || looksLikeWaitOrQuery(path) || isAlert(callee, call)
+  );
+}
+
+/** Whether a written value is a count, a time, a client, or the promise of a queue. */
+export function isBookkeeping(value: Value): boolean {
+  if (value.kind === 'constant') return value.value === 0;
+  return (
+    value.kind === 'promise' ||
+    hasFlag(value, Flag.Counter | Flag.Volatile) ||
+    shapeOf(value)?.is === 'client'
+  );
+}

@@ -1,0 +1,78 @@
+/*
+ * Recognises a receipt: code with which a program confirms that it is done with some records.
+ *
+ *   await markSent(row);      // an unknown call that gets the source of the records
+ *   response.sendStatus(201); // a route's response
+ *   callback(null);           // the caller's callback, without an error
+ *
+ * The end of a queue's job is one too, and so is the end of a route that responds with its result.
+ */
+import type { Site } from '../../domain/sites.js';
+import { newMark } from '../../domain/state.js';
+import { isNullish, nameIn, untyped, type Value } from '../../domain/values.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
+import { isOnRequest } from '../../engine/entry-points/invoke.js';
+import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.js';
+import { isCallersOutcome, isUnused } from '../../ir/uses.js';
+import { looksLikeRelease } from '../../name-guesses/locks.js';
+import { looksLikeCompletion, looksLikeResponse } from '../../name-guesses/responses.js';
+import { pathOfCall } from './effects.js';
+import type { RecordSources } from './record-sources.js';
+
+export interface Receipt {
+  readonly kind: 'call' | 'response' | 'job';
+  /** The name of the function that is called. */
+  readonly name?: string;
+}
+
+/** The path has responded to its request, or has passed it on with `next()`. */
+const HAS_RESPONDED = newMark();
+
+/** Whether nothing reads a call's result. `const details = await load(order)` confirms nothing. */
+function isMadeForEffect({ code, frame }: Invocation): boolean {
+  if (!code || !frame || code.isDiscarded) return true;
+  return isUnused(code, frame.closure.fn) || isCallersOutcome(code, frame.closure.fn);
+}
+
+function isResponse({ entry }: Interpreter, callee: Value, call: Invocation): boolean {
+  if (!isOnRequest(callee) || !isMadeForEffect(call)) return false;
+  return behaviourOf(entry).overlap === 'requests' || looksLikeResponse(pathOfCall(callee, call));
+}
+
+export function noteResponse(interpreter: Interpreter, callee: Value, call: Invocation): void {
+  if (isResponse(interpreter, callee, call)) call.state.marks |= HAS_RESPONDED;
+}
+
+/** The receipt that a call of unknown code is, if it follows the commit of the transaction of `begin`. */
+export function receiptOfCall(
+  interpreter: Interpreter,
+  sources: RecordSources,
+  begin: Site,
+  callee: Value,
+  call: Invocation,
+): Receipt | undefined {
+  const { state, args, receiver } = call;
+  const path = pathOfCall(callee, call);
+  const name = path.at(-1) ?? '';
+  // A middleware's `next()` confirms nothing, and neither does `locks.release(row.id)`.
+  const isMiddleware = name === 'next' && behaviourOf(interpreter.entry).overlap === 'requests';
+  if (isMiddleware || looksLikeRelease(path) || !isMadeForEffect(call)) return undefined;
+  if (isResponse(interpreter, callee, call)) return { kind: 'response' };
+
+  const isCallback = nameIn(untyped(callee), 'parameter') !== undefined && looksLikeCompletion(name);
+  const reportsSuccess = isCallback && (!args[0] || isNullish(args[0]));
+  const getsRecords = sources.isSource(begin, receiver) || sources.areIn(begin, state, args);
+  return reportsSuccess || getsRecords ? { kind: 'call', name } : undefined;
+}
+
+/** The receipt that a framework gives when an entry point returns. */
+export function receiptOfExit({ values }: Interpreter, exit: Exit): Receipt | undefined {
+  const { entry, kind, state, value } = exit;
+  if (kind !== 'return' || entry.isScheduled) return undefined;
+  if (entry.isQueueJob || entry.kind === 'message') return { kind: 'job' };
+
+  // A platform calls an exported `POST` like a job.
+  const returnsResponse = value !== values.undefined && (entry.kind === 'request' || entry.kind === 'job');
+  const respondsOnReturn = entry.kind === 'request' && !(state.marks & HAS_RESPONDED);
+  return returnsResponse || respondsOnReturn ? { kind: 'response' } : undefined;
+}

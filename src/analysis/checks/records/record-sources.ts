@@ -1,0 +1,86 @@
+/* Tells whether a value has to do with the records of a transaction, as `row.id` has after a send of `row`. */
+import { addTo } from '../../../support/multimap.js';
+import { reachableFrom } from '../../../support/work-list.js';
+import { structuralValueOf } from '../../domain/reachability.js';
+import { entrySiteOf, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { constantTextOf, Flag, hasFlag, nameIn, partsOf, untyped, type Value } from '../../domain/values.js';
+import { isArgument } from '../../engine/entry-points/invoke.js';
+import type { Interpreter } from '../../engine/interpreter.js';
+import { isBatch, isDelivered, isDeliveredData } from '../../kafka/consumers/batches.js';
+import type { OperationEvent } from '../../kafka/events.js';
+import { bodyOf, inputsOf } from '../../kafka/records/records.js';
+import { looksLikeSentence } from '../../name-guesses/alerts.js';
+
+/**
+ * Whether a value is data that an entry point has got: an argument, a loop's element or a call's result. The
+ * time is not, and neither are the settings that the top level has read.
+ */
+function isInputOf(entry: Site, value: Value): boolean {
+  if (value.kind !== 'term' || hasFlag(value, Flag.Volatile)) return false;
+  if (value.op === 'parameter') return isArgument(value, entry);
+  return value.freshTerms.includes(value) && value.site !== undefined && entrySiteOf(value.site) === entry;
+}
+
+/** Whether a value is a text for people, such as `cannot forward ${message.value}`. */
+function isSentence(value: Value): boolean {
+  if (value.kind !== 'term' || (value.op !== 'template' && value.op !== '+')) return false;
+  const pieces = partsOf(value).flatMap((part) => (part.kind === 'term' ? part.args : []));
+  return looksLikeSentence(pieces.flatMap((piece) => constantTextOf(piece) ?? []).join(''));
+}
+
+/** What a value is computed from, apart from what it only quotes in a sentence. */
+const dataIn = (value: Value): Value[] => [
+  ...reachableFrom([value], (part) => (part.kind === 'term' && !isSentence(part) ? part.args : [])),
+];
+
+/** A transaction is identified by its begin. */
+export class RecordSources {
+  /** The inputs from which the keys and values of each transaction are computed. */
+  readonly #inputs = new Map<Site | undefined, Set<Value>>();
+  /** The payloads whose inputs are recorded already. */
+  readonly #payloads = new Map<Site, Set<Value>>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  noteSend(event: OperationEvent): void {
+    const { interpreter } = this;
+    const { payload, session } = event;
+    const { begin } = session;
+    if (!begin || !payload || this.#payloads.get(begin)?.has(payload)) return;
+    addTo(this.#payloads, begin, payload);
+
+    const body = bodyOf(interpreter.values, event);
+    // `await encode(row)` leads back to `row`. But `await load(connection)` is not made from its connection.
+    const encoded = partsOf(inputsOf(interpreter, body)).filter((part) => !interpreter.awaited.has(part));
+    for (const part of [...partsOf(body), ...encoded]) {
+      if (isInputOf(entrySiteOf(begin), part)) addTo(this.#inputs, begin, part);
+    }
+  }
+
+  #dataIn(state: State, values: readonly Value[]): Value[] {
+    return values.flatMap((value) => dataIn(structuralValueOf(this.interpreter.values, state, value)));
+  }
+
+  /** Whether a value is itself a source of the records, as `message` is in `message.ack()`. */
+  isSource(begin: Site | undefined, value: Value): boolean {
+    const inputs = this.#inputs.get(begin);
+    // A loop's element is computed from its list, and the list is the input.
+    const isElement = nameIn(untyped(value), 'element') !== undefined;
+    return (isElement ? partsOf(value) : [value, untyped(value)]).some((part) => inputs?.has(part));
+  }
+
+  /** Whether some values hold the records, their ids or their position. */
+  areIn(begin: Site | undefined, state: State, values: readonly Value[]): boolean {
+    return this.#dataIn(state, values).some(
+      (part) => this.isSource(begin, part) || isDelivered(this.interpreter, part) || isBatch(part),
+    );
+  }
+
+  /** Whether some values hold the data of a consumed record, and not only its position. */
+  isConsumedDataIn(state: State, values: readonly Value[]): boolean {
+    return values.some((value) =>
+      isDeliveredData(this.interpreter, structuralValueOf(this.interpreter.values, state, value)),
+    );
+  }
+}

@@ -1,0 +1,69 @@
+/*
+ * Recognises a program that keeps its own checkpoint as a group's offset, inside the transaction. If it reads
+ * that offset again after a commit in doubt, it knows whether the commit has succeeded:
+ *
+ *   for (;;) {
+ *     try { const done = await readCheckpoint(); return await writeFrom(done); } catch { await renew(); }
+ *   }
+ */
+import { has, newStatus, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import type { Value } from '../../domain/values.js';
+import { functionsIn, mayReach, sourceValueOf } from '../../engine/calls/reached-code.js';
+import { caughtErrors, mark } from '../../engine/errors/error-flow.js';
+import type { Interpreter, Invocation } from '../../engine/interpreter.js';
+import { calleeNameOf } from '../../ir/uses.js';
+import type { ClientCall, OperationEvent } from '../../kafka/events.js';
+import { looksLikeReadOfCommittedOffsets } from '../../name-guesses/kafka.js';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
+
+/** The path has read committed offsets since the error. */
+const READ_AGAIN = newStatus();
+
+export class Checkpoints {
+  /** The begins of the transactions that send offsets. */
+  readonly #withOffsets = new Set<Site | undefined>();
+  /** For each failed call, a read that follows it. */
+  readonly #reads = new Map<Site, Site>();
+
+  constructor(private readonly interpreter: Interpreter) {}
+
+  noteOperation({ operation, session }: OperationEvent): void {
+    if (operation === 'sendOffsets') this.#withOffsets.add(session.begin);
+  }
+
+  #noteRead({ state, site }: Invocation): void {
+    mark(state, caughtErrors(state), READ_AGAIN);
+    for (const origin of state.errors.flatMap(({ origins }) => origins)) this.#reads.set(origin.site, site);
+  }
+
+  /** Whether a failed transaction has offsets, so that a read of them matters. */
+  #followsCheckpoint({ state }: Invocation): boolean {
+    return state.errors.some(({ origins }) => origins.some(({ begin }) => this.#withOffsets.has(begin)));
+  }
+
+  noteClientCall({ name, invocation }: ClientCall): void {
+    if (this.#followsCheckpoint(invocation) && looksLikeReadOfCommittedOffsets(name))
+      this.#noteRead(invocation);
+  }
+
+  /** The read may be inside a function that the engine skips, such as `readCheckpoint()`. */
+  noteUnknownCall(callee: Value, call: Invocation): void {
+    const { interpreter } = this;
+    if (!this.#followsCheckpoint(call)) return;
+    const reads =
+      looksLikeReadOfCommittedOffsets(call.code?.path.at(-1) ?? '') ||
+      mayReach(
+        interpreter,
+        functionsIn(sourceValueOf(interpreter, callee)),
+        ({ code }) => code.op === 'call' && looksLikeReadOfCommittedOffsets(calleeNameOf(code)),
+      );
+    if (reads) this.#noteRead(call);
+  }
+
+  /** The read of the checkpoint between an error and the send that its path has come to. */
+  silenceReasonOf(error: ErrorRecord, { begin, site }: ErrorOrigin): SilenceReason | undefined {
+    const isReadAgain = has(error, READ_AGAIN) && this.#withOffsets.has(begin);
+    return silenceReasonAt(isReadAgain && this.#reads.get(site), 'checkpoint');
+  }
+}

@@ -1,0 +1,86 @@
+/*
+ * Rule: require-transaction-end
+ *
+ * Reports a handler that discards a failed transaction, after which the program gives a receipt for its
+ * records as it does after a commit. records/path-comparison.ts compares the two paths, and
+ * records/receipts.ts says what a receipt is.
+ *
+ * Reported:
+ *   try { await transact(record); } catch { producer = await connectProducer(); }
+ *   await markSent(record);
+ * Accepted:
+ *   try { await transact(record); } catch (error) { producer = await connectProducer(); throw error; }
+ *   await markSent(record);
+ */
+import { DoubtReason } from '../../domain/doubts.js';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import type { Exit } from '../../engine/interpreter.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
+import { soleError } from '../queries/sole-error.js';
+import { receiptOfExit } from '../records/receipts.js';
+
+/** A call or an exit after a failure. It may turn out to be a receipt. */
+interface Suspect {
+  readonly error: ErrorRecord;
+  readonly origin: ErrorOrigin;
+  /** Undefined for the end of the entry point. */
+  readonly site: Site | undefined;
+  /** The transaction is aborted, or its producer is closed or replaced. */
+  readonly isDiscarded: boolean;
+}
+
+const OPERATIONS_WITH_RECORDS = ['send', 'sendOffsets', 'commit'];
+
+export const ignoredFailure: Check = (context) => {
+  const { interpreter, fates, records } = context;
+  const suspects: Suspect[] = [];
+
+  function noteSuspects(state: State, site: Site | undefined): void {
+    const error = soleError(state);
+    if (!error?.table || !OPERATIONS_WITH_RECORDS.includes(error.table.operation)) return;
+    if (!has(error, Status.Caught) || has(error, Status.Restarted) || fates.isStopping(state)) return;
+    // A call in the next iteration is for other records.
+    if (site && error.loop && isWithin(site, error.loop)) return;
+
+    const session = state.sessionOf(error.producer);
+    // `no-commit-after-failed-send` reports a commit after the failure.
+    if (session?.phase === 'committed') return;
+    const isDiscarded = session?.phase === 'aborted' || has(error, Status.ClosedOrReplaced);
+    for (const origin of certainOrigins(error, error.table.raised, DoubtReason.LateExit)) {
+      // After `void publish(event)`, the program does not wait for the outcome.
+      const isAwaited = state.pending.every(({ call }) => call.begin !== origin.begin);
+      if (origin.handler && isAwaited) suspects.push({ error, origin, site, isDiscarded });
+    }
+  }
+
+  return {
+    calledUnknown(_callee, { state, site }) {
+      noteSuspects(state, site);
+    },
+    exit(exit: Exit) {
+      if (receiptOfExit(interpreter, exit)) noteSuspects(exit.state, undefined);
+    },
+    finish() {
+      for (const { error, origin, site, isDiscarded } of suspects) {
+        const receipt = records.comparison.receiptAt(origin, site);
+        // Other checks report a transaction that stays open on a producer that is kept.
+        if (!receipt || !(isDiscarded || fates.isReplacedLater(error, origin))) continue;
+        const mask = records.ignoredVariantsOf(error, origin);
+        if (mask === 0n) continue;
+        reportError(
+          context,
+          { ...origin, mask },
+          {
+            kind: 'ignored-failure',
+            detail: receipt.kind,
+            site: origin.handler ?? origin.site,
+            related: site,
+            quoted: { receipt: receipt.name ?? '' },
+          },
+        );
+      }
+    },
+  };
+};

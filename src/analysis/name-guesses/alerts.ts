@@ -1,0 +1,31 @@
+/* Guesses whether a call only tells people of a failure. */
+import { wordsIn } from './words.js';
+
+const ALERTING_VERBS = /^(?:alert|notify|page)$/;
+const SENDING_VERBS = /^(?:send|post|trigger|raise|fire|fetch|error)$/;
+const CHANNELS = /^(?:alert(?:er|ing|manager)?|notifier|pager(?:duty)?|opsgenie|slack|discord|telegram)s?$/;
+/** A call with one of these words may do more than tell people: `notifyRetryQueue(record)`. */
+const KEEPING_WORDS = /^(?:save|store|retry|queue|requeue|dead|dlq|park|and|then)$/;
+
+/**
+ * `notify(error)`, `slack.send(text)` and `fetch(ALERT_URL)` neither keep a record nor stop the program. This
+ * can add a report of dropped records.
+ *
+ * @param address - The name of the variable or setting that is the call's first argument.
+ */
+export function looksLikeAlert(path: readonly string[], address = ''): boolean {
+  const [verb = ''] = wordsIn(path.at(-1) ?? '');
+  const words = [...path.slice(-2), address].flatMap(wordsIn);
+  if (words.some((word) => KEEPING_WORDS.test(word))) return false;
+  return ALERTING_VERBS.test(verb) || (SENDING_VERBS.test(verb) && words.some((word) => CHANNELS.test(word)));
+}
+
+/**
+ * `lastError` and `lastFailedOffset` are for a health check, and keep no record. This can add a report of
+ * dropped records.
+ */
+export const looksLikeHealthField = (name: string): boolean => /^last_?(?:err|fail)/i.test(name);
+
+/** A text with a space is for people, unless it is SQL. This can add a report of dropped records. */
+export const looksLikeSentence = (text: string): boolean =>
+  /\s/.test(text) && !/\b(?:insert|merge|replace)\s+into\s|\bupdate\s.*\bset\s/is.test(text);

@@ -1,0 +1,185 @@
+import { describe, expect, it } from 'vitest';
+import { rulesIn } from '../../../../harness/lint.js';
+import { TestProject } from '../../../../harness/linted-project.js';
+import { QUEUED_PUBLISHER } from '../../../../harness/publisher-program.js';
+import { fixesAndSuggestionsOf, messageTextsOf } from '../../../../harness/reports.js';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+
+const RULE = 'require-transaction-end';
+const PRELUDE = `${QUEUED_PUBLISHER}
+import express from 'express'; import { Worker } from 'bullmq'; import { alerts, channel, db } from 'acme';
+let failures = 0, lastError;`;
+
+const relay = (handler: string, receipt = 'await db.markSent(row.id);'): string => `${PRELUDE}
+for (const row of await db.unsent()) {
+  try { await publish(row); } catch (error) { ${HERE} ${handler} }
+  ${receipt}
+}`;
+const LOG = 'console.error(error);';
+
+describe('a relay', () => {
+  it.each([
+    '',
+    LOG,
+    'failures++;',
+    'lastError = error;',
+    'await alerts.send(`cannot send row ${row.id}`);',
+    `${LOG} await new Promise((resolve) => setTimeout(resolve, 100));`,
+  ])('is reported if it marks the row after `%s`', (handler) => {
+    expect(rulesIn(relay(handler))).toEqual([RULE]);
+  });
+
+  it.each([
+    'throw error;',
+    `${LOG} continue;`,
+    `${LOG} break;`,
+    'process.exit(1);',
+    'await db.saveForRetry(row);',
+    'await db.park(row.id, error.message);',
+    'row.hasFailed = true;',
+  ])('is accepted if its handler does `%s`', (handler) => {
+    expect(rulesIn(relay(handler))).toEqual([]);
+  });
+
+  it.each([
+    'await db.markSent(row);',
+    "await db.query('DELETE FROM outbox WHERE id = $1', [row.id]);",
+    'await db.outbox.update({ where: { id: row.id }, data: { sentAt: new Date() } });',
+    'await row.destroy();',
+  ])('gives a receipt with `%s`', (receipt) => {
+    expect(rulesIn(relay(LOG, receipt))).toEqual([RULE]);
+  });
+
+  it.each([
+    '',
+    'console.info(row.id);',
+    'await db.touch();',
+    'await db.locks.release(row.id);',
+    'const details = await db.load(row.id); console.info(details);',
+  ])('gives no receipt with `%s`', (call) => {
+    expect(rulesIn(relay(LOG, call))).toEqual([]);
+  });
+
+  it('is told the receipt, and gets no fix', () => {
+    expect(messageTextsOf(relay(LOG))).toEqual([
+      expect.stringMatching(
+        /^This handler drops errors from .*, so `markSent\(\)` on line 17 runs as if the records were committed\. At the end of the handler, /,
+      ),
+    ]);
+    expect(fixesAndSuggestionsOf(relay(LOG))).toEqual([]);
+  });
+});
+
+describe('a status', () => {
+  const program = (use: string): string => `${PRELUDE}
+async function ship(row) {
+  try { await publish(row); return 'sent'; } catch (error) { ${HERE} ${LOG} return 'failed'; }
+}
+for (const row of await db.unsent()) { ${use} }`;
+  const discarded = 'await ship(row); await db.markSent(row);';
+
+  itTellsApart(RULE, [
+    twins(
+      'one that is not tested',
+      program,
+      discarded,
+      "if ((await ship(row)) === 'sent') await db.markSent(row);",
+    ),
+    twins('one that is not stored', program, discarded, 'await db.mark(row, await ship(row));'),
+  ]);
+});
+
+describe('other receipts', () => {
+  const handled = (handler: string, row = 'row'): string =>
+    `try { await publish(${row}); } catch (error) { ${HERE} ${handler} }`;
+  const route = (handler: string): string => `${PRELUDE}
+express().post('/', async (request, response, next) => { ${handled(handler, 'request.body')} response.sendStatus(201); });`;
+  const job = (handler: string): string => `${PRELUDE}
+new Worker('rows', async (job) => { ${handled(handler, 'job.data')} });`;
+  const bridge = (handler: string): string => `${PRELUDE}
+channel.consume('rows', async (message) => { ${handled(handler, 'JSON.parse(message.content)')} channel.ack(message); });`;
+  const callback = (handler: string): string => `${PRELUDE}
+export async function write(row, callback) { ${handled(handler)} callback(null); }`;
+  const attempts = (ending: string): string => `${PRELUDE}
+import { backup } from 'acme-backup';
+export async function ship(row) {
+  await publish(row).catch((error) => { ${HERE} ${ending} });
+  await db.saveCursor(row.id);
+}`;
+
+  itTellsApart(RULE, [
+    twins("a route's response", route, LOG, 'return next(error);'),
+    twins('a response without a status of its own', route, LOG, 'return response.sendStatus(503);'),
+    twins('a job that completes', job, LOG, 'throw error;'),
+    twins('an acknowledgement', bridge, LOG, 'return channel.nack(message);'),
+    twins('a callback that gets no error', callback, LOG, 'return callback(error);'),
+    twins('a cursor after a `catch()`', attempts, LOG, 'return backup.write(row);'),
+  ]);
+
+  it.each([
+    [route, 'so the route responds as if the records were committed.'],
+    [job, 'so the job completes as if the records were committed.'],
+  ])('are named in the message (%#)', (program, text) => {
+    expect(messageTextsOf(program(LOG))).toEqual([expect.stringContaining(text)]);
+  });
+});
+
+it.each([
+  [
+    'a timer that logs a failed snapshot',
+    `setInterval(async () => { await publish(await db.snapshot()).catch(console.error); }, 1000);`,
+  ],
+  [
+    'a route that does not wait for its event',
+    "express().post('/', (request, response) => { publish(request.body).catch(console.error); response.sendStatus(202); });",
+  ],
+  [
+    'a route that does not wait for a helper that logs',
+    `async function announce(row) { try { await publish(row); } catch (error) { ${LOG} } }
+    express().post('/', (request, response) => { void announce(request.body); response.sendStatus(202); });`,
+  ],
+  [
+    'a route that has responded before',
+    "express().post('/', async (request, response) => { response.sendStatus(202); await publish(request.body).catch(console.error); });",
+  ],
+  [
+    'a relay that marks the rows that were sent',
+    `const sent = [];
+    for (const row of await db.unsent()) { try { await publish(row); sent.push(row.id); } catch (error) { ${LOG} } }
+    await db.markSent(sent);`,
+  ],
+  [
+    'a relay that returns its result',
+    `express().post('/', async (request, response) => {
+      let isPublished = true;
+      try { await publish(request.body); } catch { isPublished = false; }
+      response.json({ isPublished });
+    });`,
+  ],
+])('accepts %s', (_, code) => {
+  expect(rulesIn(`${PRELUDE}\n${code}`)).toEqual([]);
+});
+
+describe('a receipt in another file', () => {
+  const reportsWith = (handler: string, use: string): string[] => {
+    const project = new TestProject({
+      'bus.js': `${QUEUED_PUBLISHER}
+export async function ship(row) { try { await publish(row); } catch (error) { ${handler} } }`,
+      'relay.js': `import { db } from 'acme'; import { ship } from './bus.js';
+export async function relay() { for (const row of await db.unsent()) { await ship(row); ${use} } }`,
+    });
+    return ['bus.js', 'relay.js'].flatMap((file) => project.lint(file));
+  };
+
+  it('is reported once', () => {
+    expect(reportsWith(LOG, 'await db.markSent(row);')).toEqual([RULE]);
+  });
+
+  it('is accepted if the publisher rethrows', () => {
+    expect(reportsWith('throw error;', 'await db.markSent(row);')).toEqual([]);
+  });
+
+  it('is needed for a report', () => {
+    expect(reportsWith(LOG, '')).toEqual([]);
+  });
+});
