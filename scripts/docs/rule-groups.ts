@@ -24,6 +24,7 @@ const GROUPS: readonly RuleGroup[] = [
     description: 'These check the rest of what a handler does.',
     names: [
       'no-abort-after-commit',
+      'no-blocked-publisher',
       'no-commit-after-failed-send',
       'no-dead-error-check',
       'no-defunct-producer-reuse',

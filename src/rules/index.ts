@@ -1,6 +1,7 @@
 import type { Rule } from './create-rule.js';
 import { noAbortAfterCommit } from './no-abort-after-commit.js';
 import { noAbortableHandlingAroundAbort } from './no-abortable-handling-around-abort.js';
+import { noBlockedPublisher } from './no-blocked-publisher.js';
 import { noCommitAfterFailedSend } from './no-commit-after-failed-send.js';
 import { noConcurrentTransactions } from './no-concurrent-transactions.js';
 import { noConsumerAutoCommit } from './no-consumer-auto-commit.js';
@@ -30,6 +31,7 @@ import { validTransactionalProducer } from './valid-transactional-producer.js';
 export const rules = {
   'no-abort-after-commit': noAbortAfterCommit,
   'no-abortable-handling-around-abort': noAbortableHandlingAroundAbort,
+  'no-blocked-publisher': noBlockedPublisher,
   'no-commit-after-failed-send': noCommitAfterFailedSend,
   'no-concurrent-transactions': noConcurrentTransactions,
   'no-consumer-auto-commit': noConsumerAutoCommit,

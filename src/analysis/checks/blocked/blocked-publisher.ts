@@ -1,0 +1,112 @@
+/*
+ * Rule: no-blocked-publisher
+ *
+ * Reports a flag or a promise because of which no call begins a transaction after one has failed. The second
+ * call, or a loop's next iteration, shows that: each of its paths ends without a begin. A failure that asks
+ * for this is not reported, such as one that sets a flag of its own, emits an event or calls unknown code.
+ *
+ * Reported, in a route with a queue:
+ *   tail = tail.then(() => transact(record));
+ *   await tail;
+ * Accepted:
+ *   const result = tail.then(() => transact(record));
+ *   tail = result.catch(() => {});
+ *   await result;
+ */
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
+import type { Site } from '../../domain/sites.js';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
+import type { Exit, Interpreter } from '../../engine/interpreter.js';
+import { isRedelivering } from '../../kafka/consumers/consumers.js';
+import type { ClientCall } from '../../kafka/events.js';
+import { certainOrigins, reportError, type Check } from '../check.js';
+import { soleError, soleErrorOfAnyKind } from '../queries/sole-error.js';
+import { BlockingWrites } from './blocking-writes.js';
+
+/** What follows a failure: another call, another iteration of a loop, or whatever the importers do. */
+type Sequel = 'call' | 'iteration' | 'importers';
+
+function sequelOf({ project }: Interpreter, { entry, kind }: Exit, error: ErrorRecord): Sequel | undefined {
+  if (kind !== 'return' && kind !== 'throw') return undefined;
+  if (entry.kind === 'exported') {
+    if (project.hasImporters()) return 'importers';
+    // A function that replaces its producer expects another call.
+    return has(error, Status.Replaced) ? 'call' : undefined;
+  }
+
+  const { repeats } = behaviourOf(entry);
+  // If nothing has caught the error of a call that returns, that is an unhandled rejection.
+  if (kind === 'return') return repeats && has(error, Status.Caught) ? 'call' : undefined;
+  // A consumer whose handler keeps throwing crashes, and a listener may then exit.
+  const mayExitOnCrash = isRedelivering(entry) && project.linted.main.names.has('CRASH');
+  return repeats === 'always' && !mayExitOnCrash ? 'call' : undefined;
+}
+
+export const blockedPublisher: Check = (context) => {
+  const { interpreter, fates } = context;
+  const writes = new BlockingWrites(interpreter);
+  const sequels = new Map<ErrorRecord, Sequel | undefined>();
+  /** The failed calls after which some path begins another transaction, before its entry point ends. */
+  const followedByBegin = new Set<Site>();
+  /** The `connect()` that each place awaits. With most clients it is no operation, and has no table of errors. */
+  const connects = new Map<Site, ClientCall>();
+  let lastConnect: ClientCall | undefined;
+
+  function isBlocked(sequel: Sequel, error: ErrorRecord, origin: ErrorOrigin): boolean {
+    if (sequel === 'iteration') return !followedByBegin.has(origin.site);
+    // results/notes/blocked-callers.ts withdraws the report, unless an importer's second call confirms it.
+    return fates.isNextCallBlocked(error, origin) ?? sequel === 'importers';
+  }
+
+  return {
+    storedShared(state, value, site, target) {
+      if (target) writes.note(state, value, site, target);
+    },
+    called(call) {
+      if (call.name === 'connect') lastConnect = call;
+    },
+    awaited({ unfinished }, _value, { site }) {
+      if (unfinished?.step === 'connect' && lastConnect) connects.set(site, lastConnect);
+    },
+    operation({ operation, state }) {
+      if (operation !== 'begin') return;
+      for (const { site } of state.errors.flatMap(({ origins }) => origins)) followedByBegin.add(site);
+    },
+    repeated(state, loop) {
+      const error = soleError(state);
+      // A whole iteration has passed since the failure.
+      const goesOn = error?.loop === loop && has(error, Status.Caught) && !fates.isStopping(state);
+      if (goesOn) sequels.set(error, 'iteration');
+    },
+    exit(exit) {
+      const error = soleError(exit.state) ?? soleErrorOfAnyKind(exit.state);
+      if (!error || error.table?.operation === 'abort' || fates.isStopping(exit.state)) return;
+      sequels.set(error, sequels.get(error) ?? sequelOf(interpreter, exit, error));
+    },
+    finish() {
+      for (const [error, sequel] of sequels) {
+        for (const origin of certainOrigins(error)) {
+          const write = sequel && writes.after(origin, sequel === 'iteration' ? error.loop : undefined);
+          if (!write || !isBlocked(sequel, error, origin)) continue;
+          const parts = {
+            kind: 'blocked',
+            detail: write.detail,
+            site: write.site,
+            quoted: { name: write.name },
+            needsImporter: sequel === 'importers',
+            unless: () => fates.deliberateStopAfter(origin),
+          } as const;
+          const connect = connects.get(origin.site);
+          if (origin.call || !connect) reportError(context, origin, parts);
+          else
+            context.report({
+              ...parts,
+              client: connect.client,
+              operation: 'init',
+              call: connect.invocation.site,
+            });
+        }
+      }
+    },
+  };
+};

@@ -1,0 +1,36 @@
+/*
+ * The checks behind this rule, in src/analysis:
+ *
+ * - checks/blocked/blocked-publisher.ts
+ */
+import { createRule } from './create-rule.js';
+
+export const noBlockedPublisher = createRule({
+  name: 'no-blocked-publisher',
+  meta: {
+    docs: {
+      description: 'disallow a queue, flag or cached promise that one failure leaves blocked',
+      preset: 'recommended',
+      warnsInRecommended: true,
+    },
+  },
+  messages: {
+    flag: {
+      problem:
+        'After an error from {{call}}, `{{name}}` is not reset, so no later call begins a transaction.',
+      help: 'Reset it in a `finally`, and let the error propagate as before.',
+    },
+    queue: {
+      problem:
+        'After an error from {{call}}, the queue `{{name}}` keeps the rejected promise, so no later call begins a transaction.',
+      help: "Keep the task's promise in a variable `result`, store `result.catch(() => {})` in the queue, and give `result` to the caller.",
+    },
+    cache: {
+      problem:
+        'After an error from {{call}}, `{{name}}` keeps the rejected promise, so no later call begins a transaction.',
+      help: 'Await it inside a `try` whose `catch` clears `{{name}}` and rethrows, so that the next call connects again.',
+    },
+  },
+  kinds: ['blocked'],
+  message: ({ detail }) => ({ messageId: detail }),
+});

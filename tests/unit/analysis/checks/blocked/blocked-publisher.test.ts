@@ -1,0 +1,124 @@
+import { describe, expect, it } from 'vitest';
+import { rulesIn } from '../../../../harness/lint.js';
+import { TestProject } from '../../../../harness/linted-project.js';
+import { PUBLISHER } from '../../../../harness/publisher-program.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+
+const RULE = 'no-blocked-publisher';
+const IMPORTS = "import express from 'express'; import { db, supervisor } from 'acme';";
+const ROUTE = `express().post('/', async (request, response) => {
+  try { await publish(request.body); response.sendStatus(201); } catch { response.sendStatus(503); }
+});`;
+
+describe('a queue', () => {
+  const publisher = (body: string): string => `${PUBLISHER}
+let tail = Promise.resolve();
+export function publish(row) { ${HERE} ${body} }`;
+  const program = (body: string): string => `${publisher(body)}\n${IMPORTS}\n${ROUTE}`;
+  const KEEPING = 'tail = tail.then(() => transact(row)); return tail;';
+  const RESULT = 'const result = tail.then(() => transact(row));';
+  const SETTLED = `${RESULT} tail = result.catch(() => {}); return result;`;
+
+  itTellsApart(RULE, [
+    twins('one that keeps the rejection', program, KEEPING, SETTLED),
+    twins(
+      'one whose task runs only after a success',
+      program,
+      KEEPING,
+      'const run = () => transact(row); tail = tail.then(run, run); return tail;',
+    ),
+    twins(
+      'one that does not catch before the next task',
+      program,
+      `${RESULT} tail = result.then(() => {}); return result;`,
+      'return (tail = tail.catch(() => {}).then(() => transact(row)));',
+    ),
+  ]);
+
+  it.each([
+    [KEEPING, ROUTE, [RULE]],
+    [SETTLED, ROUTE, []],
+    [KEEPING, 'for (const row of await db.rows()) await publish(row);', []],
+    [KEEPING, "express().post('/', (request) => publish(request.body).catch(() => process.exit(1)));", []],
+  ])('in an imported file is judged with its callers (%#)', (body, caller, rules) => {
+    const project = new TestProject({
+      'bus.js': publisher(body),
+      'main.js': `${IMPORTS} import { publish } from './bus.js';\n${caller}`,
+    });
+
+    expect(['bus.js', 'main.js'].flatMap((file) => project.lint(file))).toEqual(rules);
+  });
+});
+
+describe('a busy flag', () => {
+  const timer = (body: string): string => `${PUBLISHER} ${IMPORTS}
+let isBusy = false, hasFailed = false;
+async function tick() {
+  if (isBusy || hasFailed) return;
+  isBusy = true; ${HERE}
+  ${body}
+}
+setInterval(() => tick().catch(console.error), 1000);`;
+  const WORK = 'await transact(await db.next());';
+  const handled = (handler: string): string =>
+    timer(`try { ${WORK} isBusy = false; } catch (error) { ${handler} }`);
+
+  itTellsApart(RULE, [
+    twins(
+      'one without a `finally`',
+      timer,
+      `${WORK} isBusy = false;`,
+      `try { ${WORK} } finally { isBusy = false; }`,
+    ),
+    twins('one that its handler does not reset', handled, 'console.error(error);', 'isBusy = false;'),
+  ]);
+
+  it.each(['process.exit(1);', 'hasFailed = true;', 'supervisor.restart();'])(
+    'may stay set after `%s`',
+    (handler) => {
+      expect(rulesIn(handled(handler))).toEqual([]);
+    },
+  );
+
+  it('may stay set in a function that is not known to run again', () => {
+    expect(rulesIn(timer(`${WORK} isBusy = false;`).replace(/setInterval.*/, 'await tick();'))).toEqual([]);
+  });
+});
+
+describe('a cached promise', () => {
+  const program = (getProducer: string): string => `${KAFKAJS} ${IMPORTS}
+let cached, tail = Promise.resolve();
+async function connect() { const created = make(); await created.connect(); return created; }
+async function transact(messages) {
+  ${HERE} ${getProducer}
+  try { ${transaction()} } catch (error) { cached = undefined; await producer.disconnect().catch(console.warn); throw error; }
+}
+function publish(row) { const result = tail.then(() => transact(row)); tail = result.catch(() => {}); return result; }
+${ROUTE}`;
+  const KEEPING = 'const producer = await (cached ??= connect());';
+
+  itTellsApart(RULE, [
+    twins(
+      'one that is awaited outside a `try`',
+      program,
+      KEEPING,
+      'let producer; try { producer = await (cached ??= connect()); } catch (error) { cached = undefined; throw error; }',
+    ),
+    twins(
+      'one that does not clear itself',
+      program,
+      KEEPING,
+      'cached ??= connect().catch((error) => { cached = undefined; throw error; }); const producer = await cached;',
+    ),
+  ]);
+});
+
+// knownMiss: a library's mutex has no model, so the second call is not seen to wait.
+it.fails('reports a lock that a failure does not release', () => {
+  const code = `${PUBLISHER} ${IMPORTS} import { Mutex } from 'async-mutex';
+const mutex = new Mutex();
+async function publish(row) { const release = await mutex.acquire(); await transact(row); release(); }
+${ROUTE}`;
+
+  expect(rulesIn(code)).toContain(RULE);
+});
