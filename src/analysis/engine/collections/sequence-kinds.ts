@@ -1,6 +1,7 @@
 /* Tells streams and iterators from arrays. All three have methods such as `map` and `forEach`. */
 import { libraryNameOf, ownersOf, shapeOf, type Value } from '../../domain/values.js';
 import { calleeNameOf } from '../../ir/uses.js';
+import { looksLikeStream } from '../../name-guesses/streams.js';
 import type { Node } from '../../project/references.js';
 import { irNodesIn } from '../calls/reached-code.js';
 import { isRelevant } from '../calls/relevant-calls.js';
@@ -30,7 +31,7 @@ const isKnownArray = ({ values }: Interpreter, value: Value): boolean =>
   values.isFieldRead(value, 'length') ||
   ownersOf(value).some((owner) => shapeOf(owner)?.is === 'client');
 
-/** Whether a chain of helpers ends in an awaited call of a method. An array's would give no promise. */
+/** Whether a chain of helpers ends in an awaited call of a method. */
 function endsInAwaited(method: string, node: Node): boolean {
   const { code, users } = node;
   if (code.op !== 'call') return false;
@@ -56,6 +57,13 @@ function givesIterator(node: Node | undefined, seen = new Set<Node>()): boolean 
   return code.path[0] === 'Iterator' || module.functions.some((fn) => fn.isGenerator && fn.name === name);
 }
 
+/** Whether the receiver of a call has a stream's name, or the call has a stream's options. */
+function suggestsStream({ state, args: [, options], code }: Invocation): boolean {
+  const name = code?.path.slice(0, -1).findLast((part) => part !== 'pipe' && !LAZY_HELPER.test(part));
+  const hasConcurrency = options !== undefined && state.get(options)?.fields.has('concurrency') === true;
+  return hasConcurrency || looksLikeStream(name ?? '');
+}
+
 function sequenceKindOf(interpreter: Interpreter, call: Invocation): SequenceKind | undefined {
   const { state, receiver, args, frame, code } = call;
   const lazy = lazySequenceOf(state, receiver);
@@ -68,8 +76,11 @@ function sequenceKindOf(interpreter: Interpreter, call: Invocation): SequenceKin
   // When a callback runs matters only if it may perform an operation, or if a later one in the chain may.
   const mayOperate = args.some((arg) => isRelevant(interpreter, arg));
   if (mayOperate && givesIterator(node.sources.get(code?.receiver))) return 'iterator';
-  const isAwaited = endsInAwaited('forEach', node) || (mayOperate && endsInAwaited('toArray', node));
-  return mayBeStream && isAwaited ? 'stream' : undefined;
+  // `await rows.forEach(publish)` alone shows no stream: it is a common mistake with an array.
+  const isReadAsStream =
+    (suggestsStream(call) && endsInAwaited('forEach', node)) ||
+    (mayOperate && endsInAwaited('toArray', node));
+  return mayBeStream && isReadAsStream ? 'stream' : undefined;
 }
 
 /** The model of a method, if it is a helper of a stream or an iterator. */

@@ -14,7 +14,7 @@ const program = (code: string): string => `import { Readable } from 'node:stream
   import { parse, rows } from 'rows';
   ${EXITING_PUBLISHER}
   function* pages(records) { yield* records; }
-  export async function run(records, list: string[], other) { const stream = Readable.from(records); ${code} }`;
+  export async function run(records, list: string[], other, source) { const stream = Readable.from(records); ${code} }`;
 
 const inTransaction = (code: string): string =>
   program(`await transact(async (tx) => { const send = (record) => tx.send(record); ${code} });`);
@@ -36,13 +36,20 @@ describe('transactions in the helpers of a stream', () => {
     ['await stream.every(async (record) => { await publish(record); return true; });'],
     ['await pipeline(stream.map(publish), other);'],
     ["await createReadStream('a').pipe(parse()).forEach(publish);"],
-    ['await other.forEach(publish);'],
+    ['await source.forEach(publish);'],
+    ['await source.pipe(parse()).forEach(publish);'],
+    ['await other.openStream().forEach(publish);'],
+    ['await other.forEach(publish, { concurrency: 1 });'],
+    ['await records.forEach((record) => publish(record));', OVERLAP],
+    ['await source.body.items.forEach((record) => publish(record));', OVERLAP],
+    ['const batch = await rows(); await batch.forEach((record) => publish(record));', OVERLAP],
+    ['await rows().find({}).forEach((record) => publish(record));', OVERLAP],
     ['await other.map(publish).toArray();'],
-    ['await other.map((record) => parse(record)).forEach(publish);'],
+    ['await source.map((record) => parse(record)).forEach(publish);'],
     ['await other.forEach(publish, { concurrency: 4 });', OVERLAP],
     ['await list.forEach((record) => publish(record));', OVERLAP],
     ['await JSON.parse(other).forEach((record) => publish(record));', OVERLAP],
-    ['if (other.length > 0) await other.forEach((record) => publish(record));', OVERLAP],
+    ['if (source.length > 0) await source.forEach((record) => publish(record));', OVERLAP],
     ['other.forEach((record) => publish(record));', OVERLAP],
   ]);
 });
@@ -70,6 +77,7 @@ describe('sends in the helpers', () => {
     ['await stream.forEach(send);'],
     ['await stream.map(send).toArray();'],
     ['stream.forEach(send);', FLOATING],
+    ['await records.forEach(async (record) => { await send(record); });', FLOATING],
     ['await stream.forEach(send, { concurrency: 4 });', PARALLEL],
     ['await stream.forEach(send).catch(console.error);', 'no-commit-after-failed-send'],
     ['for await (const sent of list.values().map(send)) console.log(sent);'],

@@ -1,0 +1,9 @@
+/* Guesses which values are streams. */
+import { wordsIn } from './words.js';
+
+/**
+ * `orderStream` and the result of `openReader()` are streams, whose `forEach` awaits its callback. This can
+ * remove a report.
+ */
+export const looksLikeStream = (name: string): boolean =>
+  /^(?:stream|readable|reader|parser|source)$/.test(wordsIn(name).at(-1) ?? '');
