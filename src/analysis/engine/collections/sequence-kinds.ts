@@ -8,10 +8,7 @@ import { isRelevant } from '../calls/relevant-calls.js';
 import type { Interpreter, Invocation, Model } from '../interpreter.js';
 import { onlyValueOf } from './batches.js';
 import { lazySequenceOf, type SequenceKind } from './lazy-sequences.js';
-
-/** The helpers that give another stream or iterator, and those that read one to its end. */
-const LAZY_HELPER = /^(?:map|flatMap|filter|take|drop)$/;
-const FINAL_HELPER = /^(?:forEach|reduce|some|every|find|toArray)$/;
+import { FINAL_HELPER, LAZY_HELPER, useOf } from './sequence-uses.js';
 
 /** Library names such as `stream:Readable.from()` and `fs:createReadStream().pipe()`. */
 const NODE_STREAM = /^(?:stream:[\w.]+|fs:(?:create)?ReadStream)\(\)(?:\.(?:pipe|compose|setEncoding)\(\))*$/;
@@ -64,13 +61,16 @@ function suggestsStream({ state, args: [, options], code }: Invocation): boolean
   return hasConcurrency || looksLikeStream(name ?? '');
 }
 
+const nodeOf = (interpreter: Interpreter, { frame, code }: Invocation): Node | undefined =>
+  frame && irNodesIn(interpreter, frame.closure.fn).find((node) => node.code === code);
+
 function sequenceKindOf(interpreter: Interpreter, call: Invocation): SequenceKind | undefined {
-  const { state, receiver, args, frame, code } = call;
+  const { state, receiver, args, code } = call;
   const lazy = lazySequenceOf(state, receiver);
   if (lazy) return lazy.kind;
   if (isStream(interpreter, receiver)) return 'stream';
 
-  const node = frame && irNodesIn(interpreter, frame.closure.fn).find((other) => other.code === code);
+  const node = nodeOf(interpreter, call);
   if (!node || state.get(receiver)?.kind === 'record') return undefined;
   const mayBeStream = !isKnownArray(interpreter, receiver);
   // When a callback runs matters only if it may perform an operation, or if a later one in the chain may.
@@ -87,5 +87,15 @@ function sequenceKindOf(interpreter: Interpreter, call: Invocation): SequenceKin
 export function helperOf(interpreter: Interpreter, call: Invocation, name: string): Model | undefined {
   const kind =
     LAZY_HELPER.test(name) || FINAL_HELPER.test(name) ? sequenceKindOf(interpreter, call) : undefined;
-  return kind && (interpreter.models.find(`${kind}.${name}`) ?? interpreter.models.find(`unknown.${name}`));
+  if (!kind) return undefined;
+  const { models } = interpreter;
+  const ofArray = models.find(`unknown.${name}`);
+
+  // A callback with an operation must be checked, even if no code is seen to ask for its results.
+  const defersOperation = LAZY_HELPER.test(name) && call.args.some((arg) => isRelevant(interpreter, arg));
+  const node = defersOperation ? nodeOf(interpreter, call) : undefined;
+  const use = node ? useOf(node) : 'read';
+  if (use === 'read') return models.find(`${kind}.${name}`) ?? ofArray;
+  // Whatever reads a stream, its callbacks run as they do in `forEach`.
+  return use === 'passed' && kind === 'stream' ? models.find('stream.forEach') : ofArray;
 }

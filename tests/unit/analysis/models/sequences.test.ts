@@ -35,6 +35,13 @@ describe('transactions in the helpers of a stream', () => {
     ['await stream.reduce(async (count, record) => { await publish(record); return count + 1; }, 0);'],
     ['await stream.every(async (record) => { await publish(record); return true; });'],
     ['await pipeline(stream.map(publish), other);'],
+    ['await pipeline(stream.map(publish, { concurrency: 4 }), other);', OVERLAP],
+    ['stream.map(publish).pipe(other);'],
+    [
+      'stream.map((record) => transact((tx) => tx.send(record).catch(() => tx.send(record)))).pipe(other);',
+      'no-transactional-send-retry',
+    ],
+    ['const open = () => stream.map(publish); for await (const id of open()) console.log(id);'],
     ["await createReadStream('a').pipe(parse()).forEach(publish);"],
     ['await source.forEach(publish);'],
     ['await source.pipe(parse()).forEach(publish);'],
@@ -68,6 +75,8 @@ describe('transactions in the helpers of an iterator', () => {
     ['await Promise.all([...list.values().map(publish)]);', OVERLAP],
     ['await Promise.all(Array.from(list.values().map(publish)));', OVERLAP],
     ['await Promise.all(list.values().map(publish).toArray());', OVERLAP],
+    ['await parse(list.values().map(publish));', OVERLAP],
+    ['await Promise.all(parse(other).values().map(publish).value());', OVERLAP],
     ['list.values().forEach((record) => publish(record));', OVERLAP],
   ]);
 });
@@ -87,6 +96,11 @@ describe('sends in the helpers', () => {
     ],
     ['await Promise.all(list.values().map(send));', PARALLEL],
     ['await Promise.all(new Map(records).values().map(send).toArray());', PARALLEL],
+    ['list.values().map(send);', FLOATING],
+    ['const sent = other.keys().map(send);', FLOATING],
+    ['await list.values().map(send);', FLOATING],
+    ['await stream.map(send);', FLOATING],
+    ['await pipeline(stream.map(send), other);'],
     ['await Array.fromAsync(records, send);'],
     ['await Array.fromAsync(list.map(send));', PARALLEL],
     [
