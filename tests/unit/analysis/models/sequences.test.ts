@@ -43,6 +43,8 @@ describe('transactions in the helpers of a stream', () => {
     ],
     ['const open = () => stream.map(publish); for await (const id of open()) console.log(id);'],
     ["await createReadStream('a').pipe(parse()).forEach(publish);"],
+    ["return createReadStream('a').pipe(parse()).forEach(publish);"],
+    ["await createReadStream('a').pipe(parse()).forEach(publish).catch(console.error);"],
     ['await source.forEach(publish);'],
     ['await source.pipe(parse()).forEach(publish);'],
     ['await other.openStream().forEach(publish);'],
@@ -117,6 +119,7 @@ describe('work that a loop or a listener starts', () => {
     ['for await (const row of rows()) await publish(row);'],
     ['for await (const row of rows()) void publish(row);', OVERLAP],
     ["stream.on('data', publish);", OVERLAP],
+    ["createReadStream('a').pipe(parse()).pipe(other).on('data', publish);", OVERLAP],
     ["stream.once('data', publish);"],
     ["stream.on('data', async (row) => { stream.pause(); await publish(row); stream.resume(); });"],
     ["let tail = Promise.resolve(); stream.on('data', (row) => { tail = tail.then(() => publish(row)); });"],
@@ -141,8 +144,8 @@ describe('work that a loop or a listener starts', () => {
   });
 });
 
-it("awaits a stream's `forEach`, and does not turn it into `for...of`", () => {
-  const code = inTransaction('stream.forEach(async (record) => { await tx.send(record); });');
+it.each(['stream', 'stream.pipe(parse())'])('awaits `%s.forEach`, and offers no `for...of`', (stream) => {
+  const code = inTransaction(`${stream}.forEach(async (record) => { await tx.send(record); });`);
   const [report] = messagesOf(code, 'program.ts');
 
   expect(report?.message).toContain('Use a `for await` loop instead, and await each call before committing.');
