@@ -1,11 +1,13 @@
 /* The emitters of Node.js that call a listener in a way of their own. */
 import { objectsInChainOf } from '../domain/prototypes.js';
 import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
-import { functionsIn, mayReach } from '../engine/calls/reached-code.js';
+import { listenersFor, mayAnyAct } from '../engine/calls/added-listeners.js';
+import { functionsIn, irNodesIn, mayReach } from '../engine/calls/reached-code.js';
 import { isStream } from '../engine/collections/sequence-kinds.js';
 import type { Interpreter, Invocation } from '../engine/interpreter.js';
+import type { Operand } from '../ir/instructions.js';
 import { calleeNameOf, instructionsOf } from '../ir/uses.js';
-import { constantKeyOf } from '../project/references.js';
+import { constantKeyOf, References } from '../project/references.js';
 import { optionOf } from './intrinsics.js';
 
 const OPTION = 'captureRejections';
@@ -29,21 +31,38 @@ export function addsDataListener(interpreter: Interpreter, call: Invocation): bo
   );
 }
 
+const turnsOptionOn = (key: Operand | undefined, value: Operand): boolean =>
+  constantKeyOf(key) === OPTION && constantKeyOf(value) === 'true';
+
 /** Whether the receiver of a call such as `on()` passes its listeners' rejections to its `error` event. */
-export function capturesRejections(interpreter: Interpreter, call: Invocation): boolean {
+function capturesRejections(interpreter: Interpreter, call: Invocation): boolean {
   const { state, receiver } = call;
   const { values, project } = interpreter;
   const option = optionOf(interpreter, state, receiver, values.constant(OPTION));
   if (option.kind === 'constant' && typeof option.value === 'boolean') return option.value;
   // `EventEmitter.captureRejections = true`
   const stores = instructionsOf(project.linted.functions, 'store');
-  if (stores.some(({ key }) => constantKeyOf(key) === OPTION)) return true;
+  if (stores.some(({ key, from }) => turnsOptionOn(key, from))) return true;
 
   // `super({ captureRejections: true })`
   const constructors = [...objectsInChainOf(state, receiver)].flatMap(
     ({ fields }): Value | [] => fields.get('constructor') ?? [],
   );
   return instructionsOf(constructors.flatMap(functionsIn), 'object').some(({ properties }) =>
-    properties.some(({ key }) => constantKeyOf(key) === OPTION),
+    properties.some(({ key, value }) => turnsOptionOn(key, value)),
   );
+}
+
+/** Whether the receiver of a call passes rejections to an `error` listener that may do more than log. */
+export function handlesRejections(interpreter: Interpreter, call: Invocation): boolean {
+  const { frame, code } = call;
+  if (!frame || !capturesRejections(interpreter, call)) return false;
+  const references = new References(interpreter.project, true);
+  const node = irNodesIn(interpreter, frame.closure.fn).find((other) => other.code === code);
+  const created = references.definitionOf(node?.sources.get(code?.receiver));
+  if (!created) return false;
+  const own = listenersFor(interpreter, 'error').filter(
+    ({ emitter }) => references.definitionOf(emitter) === created,
+  );
+  return mayAnyAct(interpreter, own);
 }

@@ -115,6 +115,30 @@ describe('a listener that rejects', () => {
       ],
       ['const events = new EventEmitter({ captureRejections: false });', 'no-floating-transaction-call'],
       ['const events = new EventEmitter();', 'no-floating-transaction-call'],
+      [
+        'EventEmitter.captureRejections = false; const events = new EventEmitter();',
+        'no-floating-transaction-call',
+      ],
+      [
+        'class Bus extends EventEmitter { constructor() { super({ captureRejections: false }); } } const events = new Bus();',
+        'no-floating-transaction-call',
+      ],
+    ],
+  );
+});
+
+describe('a rejection that an emitter captures', () => {
+  itReports(
+    (code) => `${IMPORTS} ${KAFKAJS} const producer = make(); await producer.connect();
+      export const events = new EventEmitter({ captureRejections: true }); ${code}
+      events.on('order', async (messages) => { ${transaction()} });`,
+    [
+      ["events.on('error', (error) => console.error(error));", 'no-floating-transaction-call'],
+      [
+        "events.on('error', console.error); new EventEmitter().on('error', () => process.exit(1));",
+        'no-floating-transaction-call',
+      ],
+      ["events.on('error', console.error); events.once('error', () => process.exit(1));"],
     ],
   );
 });
