@@ -35,6 +35,10 @@ describe("a route's rejection", () => {
         `${LOGGING} for (const name of ['SIGTERM', 'unhandledRejection']) process.on(name, () => process.exit(1));`,
       ],
       ["process.on('uncaughtExceptionMonitor', console.error);"],
+      [`if (!process.env.BROKERS) throw new Error('No brokers'); ${LOGGING}`, REUSE],
+      [`if (process.env.NODE_ENV === 'development') ${LOGGING}`],
+      [`process.once('SIGTERM', () => { ${LOGGING} });`],
+      ["restart.on('uncaughtException', console.error);"],
     ],
   );
 });
@@ -45,6 +49,21 @@ it.each([
     'a file that is loaded with it',
     { 'main.js': "import './log.js'; import './server.js';", 'log.js': LOGGING },
     [REUSE],
+  ],
+  [
+    'a program with close-with-grace',
+    {
+      'main.js': `import './server.js'; import grace from 'close-with-grace'; grace(async () => {}); ${LOGGING}`,
+    },
+    [],
+  ],
+  [
+    'a program whose logger exits after a rejection',
+    {
+      'main.js': `import './server.js'; import winston from 'winston';
+        winston.createLogger({ rejectionHandlers: [new winston.transports.Console()] }); ${LOGGING}`,
+    },
+    [],
   ],
   ['another program', { 'script.js': LOGGING }, []],
   ['a test', { 'server.test.js': `import './server.js'; ${LOGGING}` }, []],
