@@ -20,7 +20,7 @@ import { isArgument } from '../../engine/entry-points/invoke.js';
 import type { Location } from '../../ir/instructions.js';
 import type { ClientCall, Creation } from '../../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../../kafka/settings-reader.js';
-import { durationOf, LONGEST_TRANSACTION } from '../../models/events.js';
+import { durationOf, LONGEST_TRANSACTION } from '../../domain/durations.js';
 import { hasTestName } from '../../project/test-files.js';
 import type { Check } from '../check.js';
 import { isExportedOrReturned } from '../queries/exits.js';

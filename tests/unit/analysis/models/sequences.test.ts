@@ -144,6 +144,29 @@ describe('work that a loop or a listener starts', () => {
   });
 });
 
+describe('a `for await` loop at the top level', () => {
+  const guarded = (flag: string): string => `async function flush() {
+    if (${flag}) return;
+    ${flag} = true;
+    try { await publish(buffer.splice(0)); } finally { ${flag} = false; }
+  }`;
+
+  itReports(
+    (code) => `import { setInterval } from 'node:timers/promises'; import { rows } from 'rows';
+      ${EXITING_PUBLISHER} const buffer = [], state = { isBusy: false }; let isBusy = false; ${code}`,
+    [
+      [`${guarded('isBusy')} for await (const row of rows()) { buffer.push(row); void flush(); }`],
+      [`${guarded('state.isBusy')} for await (const row of rows()) { buffer.push(row); void flush(); }`],
+      [
+        'for await (const row of rows()) { if (isBusy) continue; isBusy = true; publish(row).finally(() => { isBusy = false; }); }',
+      ],
+      ['let sent = 0; for await (const row of rows()) void publish(row).then(() => { sent++; });', OVERLAP],
+      ['for await (const tick of setInterval(60 * 60 * 1000)) void publish(tick);'],
+      ['for await (const tick of setInterval(1000)) void publish(tick);', OVERLAP],
+    ],
+  );
+});
+
 it.each(['stream', 'stream.pipe(parse())'])('awaits `%s.forEach`, and offers no `for...of`', (stream) => {
   const code = inTransaction(`${stream}.forEach(async (record) => { await tx.send(record); });`);
   const [report] = messagesOf(code, 'program.ts');
