@@ -25,10 +25,12 @@ export const unresolvedBatch: Check = ({ interpreter, report }) => {
   /** For each `eachBatch` that must resolve its offsets, the place of the setting that says so. */
   const settings = new Map<Value | undefined, Site>();
   let isPayloadEscaped = false;
+  let isResolved = false;
 
   const isMentioned = (name: string): boolean =>
     project.filesOfProcessMentioning(name).some((file) => project.load(file)?.main.names.has(name));
-  const mayMoveOn = (): boolean => isPayloadEscaped || ['resolveOffset', 'seek'].some(isMentioned);
+  const mayMoveOn = (): boolean =>
+    isResolved || isPayloadEscaped || ['resolveOffset', 'seek'].some(isMentioned);
 
   return {
     called({
@@ -39,6 +41,7 @@ export const unresolvedBatch: Check = ({ interpreter, report }) => {
         args: [options],
       },
     }) {
+      isResolved ||= method.role === 'resolve-offset';
       const handler = method.handlers && options && state.get(options)?.fields.get('eachBatch');
       if (!handler) return;
       const setting = settingIn(interpreter, state, options, ['eachBatchAutoResolve']);

@@ -102,6 +102,10 @@ export function runsBesideOthers(interpreter: Interpreter, queue: JobQueue, { ar
   );
 }
 
+/** A `concurrency` that is no literal may be 0. */
+const addsSlot = ({ options }: Decorator): boolean =>
+  !options.has('concurrency') || Number(options.get('concurrency')) > 0;
+
 /**
  * The setting that lets jobs overlap in a decorator such as `@Processor('orders', { concurrency: 10 })`. Each
  * `@Process()` among the `methods` of its class adds a slot.
@@ -113,6 +117,6 @@ export function concurrencyOfDecorator(
   file: string,
 ): string | undefined {
   const handlers = queue.sharesSlots ? methods.flatMap(({ decorators }) => decorators) : [];
-  const slots = handlers.filter((other) => other.name === name && other.options.get('concurrency') !== 0);
+  const slots = handlers.filter((other) => other.name === name && addsSlot(other));
   return optionAboveOne(queue, file, (option) => [options.get(option), slots.length]);
 }

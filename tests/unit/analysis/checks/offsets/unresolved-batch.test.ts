@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { TestProject } from '../../../../harness/linted-project.js';
 import { messageTextsFrom } from '../../../../harness/reports.js';
 import { KAFKAJS } from '../../../../harness/twins.js';
 
@@ -37,4 +38,17 @@ describe('a batch without automatic resolution', () => {
   ])('is accepted with the setting %s and `%s`', (setting, afterCommit) => {
     expect(messageTextsFrom('require-matching-offsets', consuming(setting, afterCommit))).toEqual([]);
   });
+});
+
+it('accepts a batch that another package of the workspace resolves', () => {
+  const project = new TestProject({
+    'package.json': JSON.stringify({ workspaces: ['packages/*'] }),
+    'packages/batches/package.json': JSON.stringify({ name: 'batches', main: 'index.js' }),
+    'packages/batches/index.js':
+      'export function done({ resolveOffset, batch }) { resolveOffset(batch.lastOffset()); }',
+    'packages/app/package.json': JSON.stringify({ dependencies: { batches: '*', kafkajs: '^2.2.4' } }),
+    'packages/app/app.js': consuming('false', 'done(payload);'),
+  });
+
+  expect(project.lint('packages/app/app.js')).not.toContain('require-matching-offsets');
 });

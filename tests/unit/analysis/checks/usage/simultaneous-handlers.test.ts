@@ -130,6 +130,7 @@ describe('the slots of a NestJS processor', () => {
     [
       ["@Process('clean')", 'no-concurrent-transactions'],
       ["@Process({ name: 'clean', concurrency: 0 })"],
+      ["@Process({ name: 'clean', concurrency: NO_SLOT })"],
       [''],
     ],
   );
