@@ -20,11 +20,11 @@ export function isStream({ host }: Interpreter, value: Value): boolean {
   return NODE_STREAM.test(libraryNameOf(value) ?? '');
 }
 
-/** Whether an unknown value has an array's type or origin, as `text.split()` and `batch.messages` have. */
+/** Whether an unknown value has an array's type or origin, as `text.split()` and `await find()` have. */
 const isKnownArray = ({ values }: Interpreter, value: Value): boolean =>
   value.kind !== 'term' ||
   value.shape?.is === 'list' ||
-  ['built-in', 'method', 'part'].includes(value.op) ||
+  ['built-in', 'method', 'part', 'await', 'resolved'].includes(value.op) ||
   values.isFieldRead(value, 'length') ||
   ownersOf(value).some((owner) => shapeOf(owner)?.is === 'client');
 
@@ -96,6 +96,7 @@ export function helperOf(interpreter: Interpreter, call: Invocation, name: strin
   const node = defersOperation ? nodeOf(interpreter, call) : undefined;
   const use = node ? useOf(node) : 'read';
   if (use === 'read') return models.find(`${kind}.${name}`) ?? ofArray;
-  // Whatever reads a stream, its callbacks run as they do in `forEach`.
-  return use === 'passed' && kind === 'stream' ? models.find('stream.forEach') : ofArray;
+  // Whatever reads a stream, its callbacks run as they do in `forEach`. No commit waits for a `pipe()`.
+  const runsInTurn = use === 'passed' || (use === 'started' && !call.state.hasTransactionOrError);
+  return runsInTurn && kind === 'stream' ? models.find('stream.forEach') : ofArray;
 }

@@ -10,8 +10,12 @@ export const FINAL_HELPER = /^(?:forEach|reduce|some|every|find|toArray)$/;
 /** The functions whose models take the elements of an argument. */
 const READER = /\b(?:Promise\.(?:all|allSettled|race|any)|(?:Array|Readable)\.from(?:Async)?)$/;
 
-/** `passed` is a sequence that goes to other code, which may read it. */
-export type SequenceUse = 'read' | 'passed' | 'dropped';
+/**
+ * What code does with a sequence, from the strongest use to the weakest. One that is `passed` goes to other
+ * code, which may read it. One that is `started` gets a call such as `pipe()`, which does not wait for it.
+ */
+const USES = ['read', 'passed', 'started'] as const;
+type SequenceUse = (typeof USES)[number];
 
 function usesOf(sequence: Node, seen: Set<Node>): SequenceUse[] {
   if (seen.has(sequence)) return [];
@@ -33,15 +37,15 @@ function usesOf(sequence: Node, seen: Set<Node>): SequenceUse[] {
       case 'call':
         if (code.args.some(isSequence)) return READER.test(code.path.join('.')) ? 'read' : 'passed';
         if (LAZY_HELPER.test(calleeNameOf(code))) return usesOf(user, seen);
-        return FINAL_HELPER.test(calleeNameOf(code)) ? 'read' : 'passed';
+        return FINAL_HELPER.test(calleeNameOf(code)) ? 'read' : 'started';
       default:
         return 'passed';
     }
   });
 }
 
-/** What the code does with a sequence, through variables and further helpers. */
-export function useOf(sequence: Node): SequenceUse {
+/** What the code does with a sequence, through variables and further helpers. Undefined if it drops it. */
+export function useOf(sequence: Node): SequenceUse | undefined {
   const uses = usesOf(sequence, new Set());
-  return uses.includes('read') ? 'read' : (uses[0] ?? 'dropped');
+  return USES.find((use) => uses.includes(use));
 }
