@@ -1,21 +1,19 @@
 // Printed with the adapters of the clients that use librdkafka.
 
-import type { Calls } from './core.js';
+import type { Calls, Runner } from './core.js';
 
 /** A call that is this many milliseconds past its own timeout is blocked. */
 const GRACE = 15_000;
 
-/** The transactions whose `sendOffsets` has not returned. Each holds a thread of Node's pool. */
-const sendingOffsets = new Set<Calls>();
+/** A healthy call takes a few milliseconds. One that has taken this many may be blocked. */
+const SLOW = 1000;
 
-const countAbandoned = (): number =>
-  [...sendingOffsets].filter(({ deadline }) => deadline.isCancelled()).length;
+/** The transactions whose `sendOffsets` is slow, and has not returned. Each holds a thread of Node's pool. */
+const slowCalls = new Set<Calls>();
+
+const countAbandoned = (): number => [...slowCalls].filter(({ deadline }) => deadline.isCancelled()).length;
 
 /** Node.js joins its threads when it exits, even in `process.exit()`. `process.abort()` does not. */
-function abortIfBlocked(): void {
-  if (countAbandoned() > 0) abortProcess();
-}
-
 function abortProcess(): never {
   console.error('librdkafka is blocked in sending offsets, so the transaction runner aborts the process');
   process.abort();
@@ -32,13 +30,27 @@ export async function watchingForBlock<T>(calls: Calls, timeout: number, call: (
     // Once the pool is used up, all Kafka calls, file access and DNS look-ups of the process stall.
     if (countAbandoned() > Number(process.env['UV_THREADPOOL_SIZE'] ?? 4) / 2) abortProcess();
   }, timeout + GRACE);
-  if (sendingOffsets.size === 0) process.on('exit', abortIfBlocked);
-  sendingOffsets.add(calls);
+  const slowTimer = setTimeout(() => {
+    if (slowCalls.size === 0) process.on('exit', abortProcess);
+    slowCalls.add(calls);
+  }, SLOW);
   try {
     return await call();
   } finally {
     clearTimeout(timer);
-    sendingOffsets.delete(calls);
-    if (sendingOffsets.size === 0) process.off('exit', abortIfBlocked);
+    clearTimeout(slowTimer);
+    slowCalls.delete(calls);
+    if (slowCalls.size === 0) process.off('exit', abortProcess);
   }
+}
+
+/** A blocked call keeps the process alive, so a program that only closes its runner would never end. */
+export function endingIfBlocked<Methods>(runner: Runner<Methods>): Runner<Methods> {
+  async function close(): Promise<void> {
+    await runner.close();
+    setTimeout(() => {
+      if (countAbandoned() > 0) abortProcess();
+    }, GRACE).unref();
+  }
+  return { ...runner, close };
 }

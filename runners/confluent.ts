@@ -20,7 +20,7 @@ import {
   REFRESH_RETRIABLE,
   RETRIABLE,
 } from './error-codes.js';
-import { watchingForBlock } from './blocked-calls.js';
+import { endingIfBlocked, watchingForBlock } from './blocked-calls.js';
 import { resuming } from './resuming.js';
 import { withSnapshot } from './snapshot.js';
 
@@ -44,11 +44,12 @@ export function createTransactionRunner(
 ): TransactionRunner {
   const { operationTimeout = 15_000 } = options;
   checkRange('operationTimeout', operationTimeout);
-  return createRunner(
+  const runner = createRunner(
     createProducer,
     (producer) => adapt(producer, operationTimeout / CLIENT_TIMEOUT),
     options,
   );
+  return endingIfBlocked(runner);
 }
 
 function adapt(producer: Producer, attempts: number): Adapter<Methods> {

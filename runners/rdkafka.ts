@@ -21,7 +21,7 @@ import {
   REFRESH_RETRIABLE,
   RETRIABLE,
 } from './error-codes.js';
-import { watchingForBlock } from './blocked-calls.js';
+import { endingIfBlocked, watchingForBlock } from './blocked-calls.js';
 import { resuming } from './resuming.js';
 import { withSnapshot } from './snapshot.js';
 
@@ -48,11 +48,12 @@ export function createTransactionRunner(
 ): TransactionRunner {
   const { operationTimeout = 15_000 } = options;
   checkRange('operationTimeout', operationTimeout);
-  return createRunner(
+  const runner = createRunner(
     createProducer,
     (producer) => adapt(producer, Math.ceil(operationTimeout / 3)),
     options,
   );
+  return endingIfBlocked(runner);
 }
 
 function adapt(producer: Producer, timeout: number): Adapter<Transaction> {

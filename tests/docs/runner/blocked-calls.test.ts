@@ -109,6 +109,30 @@ describe.skipIf(process.platform === 'win32').each(['confluent', 'rdkafka'] as c
     });
   });
 
+  it('ends a process that only closes its runner after a blocked call', async () => {
+    expect(await outcomeOf(`await send(runner, 'blocks'); await runner.close();`)).toEqual({
+      lines: [FAILED],
+      end: 'SIGABRT',
+    });
+  });
+
+  it('ends a process that exits before the runner has given up on a blocked call', async () => {
+    const main = `send(runner, 'blocks'); setTimeout(() => process.exit(1), 10_000);`;
+
+    expect((await outcomeOf(main)).end).toBe('SIGABRT');
+  });
+
+  it('keeps the exit code of a process that has just cancelled a healthy call', async () => {
+    const main = `const stop = new AbortController();
+      runner.run((transaction) => {
+        transaction.sendOffsets(['returns']);
+        stop.abort();
+        process.exit(3);
+      }, { signal: stop.signal });`;
+
+    expect((await outcomeOf(main)).end).toBe(3);
+  });
+
   it('keeps the exit code of a process whose call is only under way', async () => {
     const main = `await runner.run((transaction) => {
         transaction.sendOffsets(['returns']);
