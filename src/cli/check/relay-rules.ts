@@ -12,7 +12,7 @@ function repeatCommitRule(client: ClientId): string[] {
   const { label, behaviour } = profileOf(client);
   const name = behaviour.followsKipHandling ? "the Java client's API" : label;
   return [
-    `With ${name}, repeat a failed commit while \`${test}\`, before you abort or give up. It may have succeeded.`,
+    `With ${name}, repeat a failed commit a few times if \`${test}\`, before you abort or give up. It may have succeeded.`,
   ];
 }
 

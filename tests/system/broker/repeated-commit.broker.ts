@@ -1,5 +1,5 @@
 // A relay's commit succeeds, but its responses are lost until it has timed out. The help for a relay says:
-// "Repeat a timed-out commit before you abort".
+// "Try a timed-out commit up to 3 times before you abort".
 
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -49,12 +49,12 @@ const relayWith = (commit: string): string => `
     console.error('The rows are marked');
   }`;
 
-const REPEATED_COMMIT = `for (;;) {
+const REPEATED_COMMIT = `for (let attempt = 1; ; attempt++) {
   try {
     await commit();
     break;
   } catch (error) {
-    if (error.code !== Kafka.CODES.ERRORS.ERR__TIMED_OUT) throw error;
+    if (error.code !== Kafka.CODES.ERRORS.ERR__TIMED_OUT || attempt === 3) throw error;
   }
 }`;
 
