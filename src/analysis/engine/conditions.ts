@@ -15,7 +15,9 @@ export type Split = readonly [State | undefined, State | undefined];
  */
 const startsNullish = ({ op, args }: Term): boolean => op === 'shared' && args.length > 1;
 
-/** Whether a producer of unknown origin is a value, or is read from it, as `writer.producer` is from `writer`. */
+/**
+ * Whether a producer of unknown origin is a value, or is read from it, as `writer.producer` is from `writer`.
+ */
 function isReadFrom(producer: Value, value: Value | undefined): boolean {
   if (producer.kind !== 'term' || (producer.op !== 'typed' && producer.op !== 'field')) return false;
   const [owner] = producer.args;

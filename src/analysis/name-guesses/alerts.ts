@@ -1,9 +1,10 @@
-/* Guesses whether a call only tells people of a failure. */
+/* Guesses whether a call or a write only passes information on, and neither keeps nor confirms a record. */
 import { wordsIn } from './words.js';
 
 const ALERTING_VERBS = /^(?:alert|notify|page)$/;
 const SENDING_VERBS = /^(?:send|post|trigger|raise|fire|fetch|error)$/;
-const CHANNELS = /^(?:alert(?:er|ing|manager)?|notifier|pager(?:duty)?|opsgenie|slack|discord|telegram)s?$/;
+const CHANNELS =
+  /^(?:alert(?:er|ing|manager)?|notifier|pager(?:duty)?|opsgenie|slack|discord|telegram|e?mail(?:er)?)s?$/;
 /** A call with one of these words may do more than tell people: `notifyRetryQueue(record)`. */
 const KEEPING_WORDS = /^(?:save|store|retry|queue|requeue|dead|dlq|park|and|then)$/;
 
@@ -29,3 +30,22 @@ export const looksLikeHealthField = (name: string): boolean => /^last_?(?:err|fa
 /** A text with a space is for people, unless it is SQL. This can add a report of dropped records. */
 export const looksLikeSentence = (text: string): boolean =>
   /\s/.test(text) && !/\b(?:insert|merge|replace)\s+into\s|\bupdate\s.*\bset\s/is.test(text);
+
+const DELIVERING_VERBS = /^(?:handle|process|dispatch|emit|broadcast|publish|forward|deliver|trigger|track)$/;
+const COPYING_VERBS = /^(?:insert|create|append|index|cache|put|upload|close)$/;
+const PROGRESS_WORDS = /^(?:progress|bar|spinner)$/;
+const POSITION_WORDS = /cursor|checkpoint|offset|position|sent|published|processed|done/i;
+
+/**
+ * `handler.handle(event)`, `history.insert(snapshot)` and `bar.update(row)` do not confirm that Kafka has the
+ * data. `checkpoints.insert(row.id)` does. This can remove a report of a receipt.
+ *
+ * @param text - The call's first argument, which may be SQL.
+ */
+export function looksLikeOtherDelivery(path: readonly string[], text = ''): boolean {
+  const [verb = ''] = wordsIn(path.at(-1) ?? '');
+  const names = path.slice(-2);
+  const copies = COPYING_VERBS.test(verb) || /^\s*insert\s/i.test(text);
+  if (copies) return !POSITION_WORDS.test([...names, text].join());
+  return DELIVERING_VERBS.test(verb) || names.flatMap(wordsIn).some((word) => PROGRESS_WORDS.test(word));
+}

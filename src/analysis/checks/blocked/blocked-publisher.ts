@@ -48,7 +48,9 @@ export const blockedPublisher: Check = (context) => {
   const sequels = new Map<ErrorRecord, Sequel | undefined>();
   /** The failed calls after which some path begins another transaction, before its entry point ends. */
   const followedByBegin = new Set<Site>();
-  /** The `connect()` that each place awaits. With most clients it is no operation, and has no table of errors. */
+  /**
+   * The `connect()` that each place awaits. With most clients it is no operation, and has no table of errors.
+   */
   const connects = new Map<Site, ClientCall>();
   let lastConnect: ClientCall | undefined;
 
@@ -96,15 +98,13 @@ export const blockedPublisher: Check = (context) => {
             needsImporter: sequel === 'importers',
             unless: () => fates.deliberateStopAfter(origin),
           } as const;
-          const connect = connects.get(origin.site);
-          if (origin.call || !connect) reportError(context, origin, parts);
-          else
-            context.report({
-              ...parts,
-              client: connect.client,
-              operation: 'init',
-              call: connect.invocation.site,
-            });
+          const connect = origin.call ? undefined : connects.get(origin.site);
+          if (connect) {
+            const { client, invocation } = connect;
+            context.report({ ...parts, client, operation: 'init', call: invocation.site });
+          } else {
+            reportError(context, origin, parts);
+          }
         }
       }
     },

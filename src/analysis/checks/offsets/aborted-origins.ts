@@ -12,9 +12,11 @@ export function abortedOrigins(fates: Fates, state: State, error: ErrorRecord): 
   const isDiscarded = error.abort !== undefined || has(error, Status.ClosedOrReplaced);
   // So does an exit, but too late if the handler has returned by then.
   const exitsLate = error.origins.some(isBeforeLateExit);
+  if (exitsLate && error.table?.operation === 'abort') return []; // the first error has the report
   const isOnlyError = state.errors.length <= 1 || soleError(state) === error;
-  if (!(isDiscarded || exitsLate) || !isOnlyError || fates.isStopping(state) || has(error, Status.Reused))
+  if (!(isDiscarded || exitsLate) || !isOnlyError || fates.isStopping(state) || has(error, Status.Reused)) {
     return [];
+  }
   return certainOrigins(error, error.table?.raised, DoubtReason.LateExit);
 }
 

@@ -38,8 +38,9 @@ export class ResolvedOffsets {
 
   noteResolve(call: ClientCall): void {
     const { state, site } = call.invocation;
-    for (const origin of state.errors.flatMap(({ origins }) => origins))
+    for (const origin of state.errors.flatMap(({ origins }) => origins)) {
       addTo(this.#afterErrors, origin.site, site);
+    }
     // After an error or the end of a transaction, the call is not early.
     if (state.errors.length > 0 || state.sessions.some(hasEnded)) {
       return;

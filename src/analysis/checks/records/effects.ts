@@ -17,10 +17,12 @@ import {
 import { pathOfTerm } from '../../engine/calls/calls.js';
 import { writtenPath } from '../../engine/calls/logger-calls.js';
 import { literalsOf } from '../../engine/errors/reactions.js';
-import { stackOf, type Interpreter, type Invocation } from '../../engine/interpreter.js';
+import { stackOf, type Frame, type Interpreter, type Invocation } from '../../engine/interpreter.js';
+import { instructionsOf, isOnlyAwaited } from '../../ir/uses.js';
 import { looksLikeAlert } from '../../name-guesses/alerts.js';
-import { loggingNamedBy } from '../../name-guesses/logging.js';
+import { loggingNamedBy, looksLikeOnlyLogging } from '../../name-guesses/logging.js';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
+import { isModelCode } from '../../project/project.js';
 
 /** A call, a write, or the end of an entry point. */
 export interface Effect {
@@ -67,9 +69,9 @@ function isAlert(callee: Value, call: Invocation): boolean {
 export function onlyObserves(callee: Value, call: Invocation): boolean {
   const path = pathOfCall(callee, call);
   const isLikeLogLine = true; // go by the name alone, whatever the arguments are
-  return (
-    loggingNamedBy(path, isLikeLogLine) !== undefined || looksLikeWaitOrQuery(path) || isAlert(callee, call)
-  );
+  const mayWrite = call.code?.isAwaited === true && !looksLikeOnlyLogging(path);
+  const logs = loggingNamedBy(path, isLikeLogLine) !== undefined && !mayWrite;
+  return logs || looksLikeWaitOrQuery(path) || isAlert(callee, call);
 }
 
 /** Whether a written value is a count, a time, a client, or the promise of a queue. */
@@ -80,4 +82,16 @@ export function isBookkeeping(value: Value): boolean {
     hasFlag(value, Flag.Counter | Flag.Volatile) ||
     shapeOf(value)?.is === 'client'
   );
+}
+
+/**
+ * Whether nothing reads the result of the model that is running: `await
+ * Promise.allSettled(rows.map(publish));`
+ */
+export function isDiscardedByUser(frame: Frame | undefined): boolean {
+  const { site, parent } = stackOf(frame).findLast(({ site: { at } }) => !isModelCode(at)) ?? {};
+  if (!parent) return false;
+  const { fn } = parent.closure;
+  const call = instructionsOf([fn], 'call').find(({ at }) => at === site?.at);
+  return call !== undefined && isOnlyAwaited(call, fn);
 }

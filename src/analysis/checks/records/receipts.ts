@@ -7,13 +7,15 @@
  *
  * The end of a queue's job is one too, and so is the end of a route that responds with its result.
  */
+import { structuralValueOf } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
-import { newMark } from '../../domain/state.js';
-import { isNullish, nameIn, untyped, type Value } from '../../domain/values.js';
+import { newMark, type State } from '../../domain/state.js';
+import { constantTextOf, isNullish, nameIn, partsOf, untyped, type Value } from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isOnRequest } from '../../engine/entry-points/invoke.js';
 import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.js';
 import { isCallersOutcome, isUnused } from '../../ir/uses.js';
+import { looksLikeOtherDelivery } from '../../name-guesses/alerts.js';
 import { looksLikeRelease } from '../../name-guesses/locks.js';
 import { looksLikeCompletion, looksLikeResponse } from '../../name-guesses/responses.js';
 import { pathOfCall } from './effects.js';
@@ -28,6 +30,9 @@ export interface Receipt {
 /** The path has responded to its request, or has passed it on with `next()`. */
 const HAS_RESPONDED = newMark();
 
+/** The HTTP statuses Created and Accepted. */
+const CONFIRMATIONS: readonly unknown[] = [201, 202];
+
 /** Whether nothing reads a call's result. `const details = await load(order)` confirms nothing. */
 function isMadeForEffect({ code, frame }: Invocation): boolean {
   if (!code || !frame || code.isDiscarded) return true;
@@ -37,6 +42,16 @@ function isMadeForEffect({ code, frame }: Invocation): boolean {
 function isResponse({ entry }: Interpreter, callee: Value, call: Invocation): boolean {
   if (!isOnRequest(callee) || !isMadeForEffect(call)) return false;
   return behaviourOf(entry).overlap === 'requests' || looksLikeResponse(pathOfCall(callee, call));
+}
+
+/**
+ * Whether a response has the result of other work, as after a login or a query. An event that the route
+ * publishes is then a side effect, unless the status says that something was created or accepted.
+ */
+function hasOwnResult({ values }: Interpreter, state: State, response: readonly Value[]): boolean {
+  const parts = response.flatMap((value) => partsOf(structuralValueOf(values, state, value)));
+  const isConfirmation = parts.some((part) => part.kind === 'constant' && CONFIRMATIONS.includes(part.value));
+  return !isConfirmation && parts.some((part) => part.kind === 'term' && part.op === 'await');
 }
 
 export function noteResponse(interpreter: Interpreter, callee: Value, call: Invocation): void {
@@ -57,22 +72,30 @@ export function receiptOfCall(
   // A middleware's `next()` confirms nothing, and neither does `locks.release(row.id)`.
   const isMiddleware = name === 'next' && behaviourOf(interpreter.entry).overlap === 'requests';
   if (isMiddleware || looksLikeRelease(path) || !isMadeForEffect(call)) return undefined;
-  if (isResponse(interpreter, callee, call)) return { kind: 'response' };
+  if (isResponse(interpreter, callee, call)) {
+    return hasOwnResult(interpreter, state, [callee, ...args]) ? undefined : { kind: 'response' };
+  }
 
   const isCallback = nameIn(untyped(callee), 'parameter') !== undefined && looksLikeCompletion(name);
   const reportsSuccess = isCallback && (!args[0] || isNullish(args[0]));
+  // `cache.set(key, snapshot)` keeps a copy, whereas `cache.set(key, row.id)` may save a cursor.
+  const storesCopy = name === 'set' && args.some((arg) => sources.isCopy(begin, arg));
+  if (storesCopy || looksLikeOtherDelivery(path, constantTextOf(args[0]))) return undefined;
   const getsRecords = sources.isSource(begin, receiver) || sources.areIn(begin, state, args);
   return reportsSuccess || getsRecords ? { kind: 'call', name } : undefined;
 }
 
 /** The receipt that a framework gives when an entry point returns. */
-export function receiptOfExit({ values }: Interpreter, exit: Exit): Receipt | undefined {
+export function receiptOfExit(interpreter: Interpreter, exit: Exit): Receipt | undefined {
   const { entry, kind, state, value } = exit;
   if (kind !== 'return' || entry.isScheduled) return undefined;
   if (entry.isQueueJob || entry.kind === 'message') return { kind: 'job' };
 
+  if (hasOwnResult(interpreter, state, [value])) return undefined;
+
   // A platform calls an exported `POST` like a job.
-  const returnsResponse = value !== values.undefined && (entry.kind === 'request' || entry.kind === 'job');
+  const returnsResponse =
+    value !== interpreter.values.undefined && (entry.kind === 'request' || entry.kind === 'job');
   const respondsOnReturn = entry.kind === 'request' && !(state.marks & HAS_RESPONDED);
   return returnsResponse || respondsOnReturn ? { kind: 'response' } : undefined;
 }

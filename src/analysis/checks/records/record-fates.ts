@@ -10,12 +10,13 @@ import { relationOf } from '../../kafka/errors/error-relations.js';
 import type { Observer, OperationEvent } from '../../kafka/events.js';
 import type { Fate } from '../recovery/fates/fate.js';
 import type { Fates } from '../recovery/fates/fates.js';
-import { eventsAfter, silenceReasonFor } from '../recovery/fates/path-effects.js';
+import { silenceReasonFor } from '../recovery/fates/path-effects.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 import { DeadLetters } from './dead-letters.js';
 import { onlyObserves } from './effects.js';
 import { PassedErrors } from './passed-errors.js';
 import { PathComparison } from './path-comparison.js';
+import { RecordedEffects } from './recorded-effects.js';
 import { Rewinds } from './rewinds.js';
 
 export type RecordFate =
@@ -59,11 +60,12 @@ export class RecordFates {
     private readonly fates: Fates,
   ) {
     this.#passed = new PassedErrors(interpreter, fates);
-    this.comparison = new PathComparison(interpreter);
+    const effects = new RecordedEffects(interpreter);
+    this.comparison = new PathComparison(effects);
     this.rewinds = new Rewinds(interpreter);
     this.observers = [
       this.#passed.observer,
-      this.comparison.observer,
+      effects.observer,
       this.deadLetters.observer,
       this.rewinds.observer,
       {
@@ -88,7 +90,9 @@ export class RecordFates {
     }
   }
 
-  /** What may keep the program from taking other records. A restart does that, but a new producer does not. */
+  /**
+   * What may keep the program from taking other records. A restart does that, but a new producer does not.
+   */
   #possibleStopAfter(error: ErrorRecord, origin: ErrorOrigin): SilenceReason | undefined {
     const { fates, interpreter } = this;
     const effects = fates.effectsOf(origin);
@@ -138,7 +142,7 @@ export class RecordFates {
 
   /** The variants of an origin after which the program does what it does after a commit, and nothing else. */
   ignoredVariantsOf(error: ErrorRecord, origin: ErrorOrigin): bigint {
-    if (this.deadLetters.sentAfter(origin) || eventsAfter(this.interpreter, origin).length > 0) return 0n;
+    if (this.deadLetters.sentAfter(origin) || this.fates.emitsEvent(origin)) return 0n;
     return this.comparison.ignoredVariantsOf(origin, this.fates.isReplacedLater(error, origin));
   }
 }

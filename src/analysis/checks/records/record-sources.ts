@@ -1,4 +1,6 @@
-/* Tells whether a value has to do with the records of a transaction, as `row.id` has after a send of `row`. */
+/*
+ * Tells whether a value has to do with the records of a transaction, as `row.id` has after a send of `row`.
+ */
 import { addTo } from '../../../support/multimap.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { structuralValueOf } from '../../domain/reachability.js';
@@ -68,6 +70,19 @@ export class RecordSources {
     // A loop's element is computed from its list, and the list is the input.
     const isElement = nameIn(untyped(value), 'element') !== undefined;
     return (isElement ? partsOf(value) : [value, untyped(value)]).some((part) => inputs?.has(part));
+  }
+
+  /** Whether a value is a whole object, such as the source of the records, and not only an id. */
+  isCopy(begin: Site | undefined, value: Value): boolean {
+    const isSerialised = nameIn(value, 'built-in') === 'JSON.stringify';
+    return isSerialised || this.isSource(begin, value);
+  }
+
+  /** Whether the records are made from an argument of the entry point, or from what was read with one. */
+  comeFromCaller(begin: Site): boolean {
+    return [...(this.#inputs.get(begin) ?? [])].some((input) =>
+      partsOf(inputsOf(this.interpreter, input)).some((part) => isArgument(part, entrySiteOf(begin))),
+    );
   }
 
   /** Whether some values hold the records, their ids or their position. */

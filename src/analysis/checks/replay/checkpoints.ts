@@ -8,17 +8,22 @@
  */
 import { has, newStatus, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
+import type { State } from '../../domain/state.js';
+import { Flag, hasFlag, partsOf, type Term, type Value } from '../../domain/values.js';
 import { functionsIn, mayReach, sourceValueOf } from '../../engine/calls/reached-code.js';
-import { caughtErrors, mark } from '../../engine/errors/error-flow.js';
+import { caughtErrors, errorsWhere, mark } from '../../engine/errors/error-flow.js';
 import type { Interpreter, Invocation } from '../../engine/interpreter.js';
 import { calleeNameOf } from '../../ir/uses.js';
 import type { ClientCall, OperationEvent } from '../../kafka/events.js';
+import { isInvalidated } from '../../kafka/records/record-changes.js';
 import { looksLikeReadOfCommittedOffsets } from '../../name-guesses/kafka.js';
 import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 
 /** The path has read committed offsets since the error. */
 const READ_AGAIN = newStatus();
+
+/** It has then tested something other than its error or its attempts, which may be the checkpoint. */
+const COMPARED = newStatus();
 
 export class Checkpoints {
   /** The begins of the transactions that send offsets. */
@@ -43,8 +48,9 @@ export class Checkpoints {
   }
 
   noteClientCall({ name, invocation }: ClientCall): void {
-    if (this.#followsCheckpoint(invocation) && looksLikeReadOfCommittedOffsets(name))
+    if (this.#followsCheckpoint(invocation) && looksLikeReadOfCommittedOffsets(name)) {
       this.#noteRead(invocation);
+    }
   }
 
   /** The read may be inside a function that the engine skips, such as `readCheckpoint()`. */
@@ -61,9 +67,23 @@ export class Checkpoints {
     if (reads) this.#noteRead(call);
   }
 
-  /** The read of the checkpoint between an error and the send that its path has come to. */
-  silenceReasonOf(error: ErrorRecord, { begin, site }: ErrorOrigin): SilenceReason | undefined {
+  noteTest(state: State, test: Term): void {
+    if (test.taint !== 0 || partsOf(test).some((part) => hasFlag(part, Flag.Counter))) return;
+    mark(
+      state,
+      errorsWhere(state, (error) => has(error, READ_AGAIN)),
+      COMPARED,
+    );
+  }
+
+  /** The read of the checkpoint between an error and a send, if it may decide what is sent. */
+  silenceReasonOf(
+    error: ErrorRecord,
+    { begin, site }: ErrorOrigin,
+    payload: Term | undefined,
+  ): SilenceReason | undefined {
     const isReadAgain = has(error, READ_AGAIN) && this.#withOffsets.has(begin);
-    return silenceReasonAt(isReadAgain && this.#reads.get(site), 'checkpoint');
+    const isUsed = has(error, COMPARED) || (payload !== undefined && isInvalidated(payload, error));
+    return silenceReasonAt(isReadAgain && isUsed && this.#reads.get(site), 'checkpoint');
   }
 }

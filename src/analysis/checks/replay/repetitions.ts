@@ -115,8 +115,9 @@ export class Repetitions {
     this.#guards = new DuplicateGuards(interpreter, ({ at }) => this.#onSuccessPath.has(at));
     this.observer = {
       tookSide: this.#guards.tookSide,
-      branched: ({ isOnSuccessPath }, test, _code, site) => {
-        if (isOnSuccessPath && test.kind !== 'constant') this.#onSuccessPath.add(site.at);
+      branched: (state, test, _code, site) => {
+        if (state.isOnSuccessPath && test.kind !== 'constant') this.#onSuccessPath.add(site.at);
+        if (test.kind === 'term') this.#checkpoints.noteTest(state, test);
       },
       called: (call) => {
         this.#checkpoints.noteClientCall(call);
@@ -160,7 +161,7 @@ export class Repetitions {
       error: found.error,
       silenceReason: () =>
         found.silenceReason() ??
-        this.#checkpoints.silenceReasonOf(error, origin) ??
+        this.#checkpoints.silenceReasonOf(error, origin, event.payload) ??
         silenceReasonAt(isPeriodicSend(error, event) && (error.loop ?? site), 'heartbeat') ??
         silenceReasonAt(this.#guards.guardOf(send), 'duplicate-test'),
     };

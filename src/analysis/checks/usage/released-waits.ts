@@ -109,9 +109,11 @@ export class ReleasedWaits {
 
   /** A claim of the rows to send is no lock, because the next tick claims other rows. */
   noteSend(payload: Value): void {
-    const sent = partsOf(payload);
+    // A lease is a lock, even if its id goes into records that another query has read.
+    const fetched = partsOf(payload).filter((part) => this.interpreter.awaited.has(part));
     for (const [test, results] of this.#claims) {
-      if (results.some((result) => sent.includes(result))) this.#claimsOfRecords.add(test);
+      const isOnlySource = fetched.length > 0 && fetched.every((part) => results.includes(part));
+      if (isOnlySource) this.#claimsOfRecords.add(test);
     }
   }
 

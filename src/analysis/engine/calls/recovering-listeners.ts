@@ -290,8 +290,9 @@ export function hasWaitingSignalListener({ project }: Interpreter, signal: strin
   return modules.some((module) =>
     instructionsOf(module.functions, 'call').some((call) => {
       const [event, listener] = call.args;
-      if (!event || !listener || call.path[0] !== 'process' || !LISTENING.test(calleeNameOf(call)))
+      if (!event || !listener || call.path[0] !== 'process' || !LISTENING.test(calleeNameOf(call))) {
         return false;
+      }
       // The name is not known in `for (const name of SIGNALS) process.on(name, stop)`.
       if ((constantKeyOf(event.value) ?? signal) !== signal) return false;
       const { functions } = listenerIn(listener, module, linted);

@@ -3,6 +3,7 @@ import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { State, type Outcome } from '../../domain/state.js';
 import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
 import { callAt, outermost, type Entry, type Interpreter } from '../interpreter.js';
+import { exitPromiseOf } from '../errors/late-exits.js';
 import { awaitValue } from '../promises.js';
 
 export interface Result extends Outcome {
@@ -51,7 +52,8 @@ export function invoke(
   const self = receiver ?? values.term('this', [rest]);
 
   return interpreter.call(callee, callAt(position, state, self, args, { rest, isNew })).flatMap((outcome) => {
-    if (outcome.isThrow || outcome.value.kind === 'term') return [outcome];
+    const isUnknown = outcome.value.kind === 'term' && outcome.value !== exitPromiseOf(interpreter);
+    if (outcome.isThrow || isUnknown) return [outcome];
     const awaited = awaitValue(interpreter, outcome.state, outcome.value, position);
     return awaited.map((result) => ({ isRejection: result.isThrow, ...result }));
   });

@@ -1,6 +1,6 @@
 /*
- * With most clients, `connect()` is no operation of a transaction, and its errors are not tracked. They matter
- * if the program keeps the promise, because every later call then gets the same error:
+ * With most clients, `connect()` is no operation of a transaction, and its errors are not tracked. They
+ * matter if the program keeps the promise, because every later call then gets the same error:
  *
  *   const producer = await (cached ??= connectProducer());
  */

@@ -118,7 +118,9 @@ export const isRefetched = (payload: Term | undefined, error: ErrorRecord): bool
 export const hasAdvanced = ({ invalidated }: ErrorRecord): boolean =>
   invalidated.some(({ op }) => op === 'advanced' || op === 'consumed');
 
-/** Whether a loop has taken another element since the error, and the failed records were made from the last. */
+/**
+ * Whether a loop has taken another element since the error, and the failed records were made from the last.
+ */
 export function hasLeftRecordsBehind(
   interpreter: Interpreter,
   error: ErrorRecord,

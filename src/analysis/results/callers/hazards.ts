@@ -13,6 +13,7 @@ import { relevanceOf } from '../../selection/relevance.js';
 import { functionsTestingErrors } from './error-tests.js';
 import { withCaughtErrors, type CallerLayer } from './layers.js';
 import { Obligation, OPEN_ENDED } from './obligations.js';
+import { mayEndInReceipt, mayPrecedeReceipt } from './receipt-calls.js';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.js';
 import { callsAfter, isLocalCall, isLogging, maySwallowErrors, type CallUse } from './uses.js';
 
@@ -78,11 +79,12 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
     return mayCatch && functionsThatTestErrors().has(fn);
   }
 
-  /** Whether another call follows, or a framework may take the end of the function for a receipt. */
-  function mayPrecedeReceipt(use: CallUse): boolean {
-    if (!use.passes && use.call.isDiscarded && !use.call.isAwaited) return false; // nothing waits for it
-    if (!isSequential(use) || use.fn.name === undefined) return true;
-    return callsAfter(use).some((later) => !isLogging(later) && later.path.join() !== use.call.path.join());
+  /** Whether a receipt may follow, or a framework may take the end of the function for one. */
+  function mayBeConfirmed(use: CallUse): boolean {
+    const { call, fn } = use;
+    if (!use.passes && call.isDiscarded && !call.isAwaited) return false; // nothing waits for it
+    if (!layer.isNearPublisher(use)) return false;
+    return mayPrecedeReceipt(use) || mayEndInReceipt(use, fn.decorators.length > 0);
   }
 
   function kindOf(use: CallUse, obligations: number): Concern | undefined {
@@ -95,8 +97,7 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
     if (mayFail && fn.decorators.some(mayWrap)) return 'wrapper';
     if (obligations & Obligation.Serialise && !isSequential(use)) return 'overlap';
     if (obligations & Obligation.HandleErrors && mayTestError(use)) return 'error-test';
-    if (withCaughtErrors(use, obligations) & Obligation.DoubtReturn && mayPrecedeReceipt(use))
-      return 'receipt';
+    if (withCaughtErrors(use, obligations) & Obligation.DoubtReturn && mayBeConfirmed(use)) return 'receipt';
     // A script may publish before it has connected.
     return runs && fn.depth === 0 && layer.importsPublisher ? 'start-up' : undefined;
   }

@@ -17,6 +17,7 @@ import { importedAccess } from '../../selection/reach.js';
 import { dependenciesOf } from '../../selection/transaction-files.js';
 import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
 import type { PublisherCallee, Publishers } from './publishers.js';
+import { onlyPublishes } from './receipt-calls.js';
 import { goesOnAfterError, hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.js';
 
 export const layersOf = oncePer((publishers: Publishers) =>
@@ -92,6 +93,17 @@ export class CallerLayer {
     return local.length > 0 ? local.map((fn) => ({ module, fn })) : this.#methodsNamed(name);
   });
 
+  /** Whether a call reaches a publisher directly, or through a function that only publishes. */
+  isNearPublisher(use: CallUse): boolean {
+    const isNear = ({ module, fn }: PublisherCallee): boolean => {
+      if (this.publishers.has(module.file)) return true;
+      const layer = this.#layerOf(module);
+      return layer.#usesIn(fn).some((inner) => onlyPublishes(inner, layer.uses));
+    };
+    const callees = this.calleesOf(use);
+    return callees.length > 0 ? callees.some(isNear) : this.importsPublisher;
+  }
+
   #usesIn({ at }: IrFunction): CallUse[] {
     return this.uses.filter(({ call }) => encloses(at, call.at));
   }
@@ -134,7 +146,9 @@ export class CallerLayer {
       known.set(fn, this.allObligations);
       const left = this.#usesIn(fn).map((use) => {
         const obligations = withCaughtErrors(use, this.obligationsOf(use, caller));
-        return hidesErrors(use, this.module) ? obligations & ~Obligation.HandleErrors : obligations;
+        const handled = hidesErrors(use, this.module) ? Obligation.HandleErrors : 0;
+        const unconfirmed = onlyPublishes(use, this.uses) ? 0 : Obligation.DoubtReturn;
+        return obligations & ~handled & ~unconfirmed;
       });
       if (left.length > 0) known.set(fn, combined(left));
     }

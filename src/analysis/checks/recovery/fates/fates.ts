@@ -9,7 +9,7 @@ import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '
 import { looksLikeProducerRecovery, looksLikeRestart } from '../../../name-guesses/recovery.js';
 import type { Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
-import { fieldNameOf, ownersOf, type Value } from '../../../domain/values.js';
+import { fieldNameOf, isNullish, ownersOf, type Value } from '../../../domain/values.js';
 import { isSubset, without } from '../../../domain/variants.js';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
 import type { Entry, Exit, Interpreter } from '../../../engine/interpreter.js';
@@ -59,6 +59,11 @@ function generatorOf(producer: Value): IrFunction | undefined {
 const isImmediateStop = ({ time, kind }: ProducerUse): boolean => time === 'at-once' && kind === 'stops';
 
 const isEnd = ({ kind }: ProducerUse): boolean => kind === 'ends' || kind === 'stops';
+
+/** Whether a write stores an error, or any constant that may be a flag, such as `phase = 'stopping'`. */
+const storesState = (effect: Reaction): boolean =>
+  storesFlagOrError(effect) ||
+  (effect.kind === 'store' && effect.value?.kind === 'constant' && !isNullish(effect.value));
 
 /** Whether a write stores a boolean, or a value that is derived from an error. */
 function storesFlagOrError({ kind, value }: Reaction): boolean {
@@ -299,7 +304,7 @@ export class Fates {
     const replaces = this.#nextCallDoes('replaces', error, origin);
     // Some path of the next call reuses the producer. A replacement on another path then counts only if the
     // failure emits an event: its listener is not executed, and may set the flag that selects that path.
-    if (this.isCached(error, origin)) return replaces && eventsAfter(this.interpreter, origin).length > 0;
+    if (this.isCached(error, origin)) return replaces && this.emitsEvent(origin);
     return replaces || (this.#nextCallDoes('ends', error, origin) && this.#setsTestedFlag(origin));
   }
 
@@ -329,6 +334,11 @@ export class Fates {
     return isGivenUp && this.#recovers(error, origin) !== 'no';
   }
 
+  /** Whether a failure emits an event that has listeners, or settles a promise that other code awaits. */
+  emitsEvent(origin: ErrorOrigin): boolean {
+    return eventsAfter(this.interpreter, origin).length > 0;
+  }
+
   /** Whether every path of the next call ends without a transaction. Undefined if no such call was made. */
   isNextCallBlocked(error: ErrorRecord, origin: ErrorOrigin): boolean | undefined {
     const uses = this.#uses.after(origin).filter((use) => use.error === error && use.time === 'next-call');
@@ -350,7 +360,7 @@ export class Fates {
   /** The flag that a failure sets, if every path of the next call ends: `if (isStopping) return;` */
   refusalOfNextCall(error: ErrorRecord, origin: ErrorOrigin): SilenceReason | undefined {
     const uses = this.#uses.after(origin).filter((use) => use.error === error && use.time === 'next-call');
-    const flag = uses.length > 0 && uses.every(isEnd) && this.effectsOf(origin).find(storesFlagOrError);
+    const flag = uses.length > 0 && uses.every(isEnd) && this.effectsOf(origin).find(storesState);
     return silenceReasonAt(flag && flag.site, 'refuses-next');
   }
 
@@ -359,11 +369,13 @@ export class Fates {
     const uses = this.#uses.after(origin).filter(({ time }) => time === 'next-call');
     const mayRefuse = (use: ProducerUse): boolean =>
       isEnd(use) && (use.readsFailureState || use.branches.length > 0);
-    // No second call follows some failures. Any flag that is tested may then refuse it.
+    // No second call follows some failures, and `if (!isRunning()) return;` is not executed if it is
+    // imported.
+    const mayBeUnseen = ({ site }: Reaction): boolean =>
+      uses.length === 0 || (site.at.file !== this.interpreter.project.linted.file && uses.some(isEnd));
     const isRefusal = (effect: Reaction): boolean =>
-      uses.length > 0
-        ? effect.kind === 'store' && uses.some(mayRefuse)
-        : storesFlagOrError(effect) && isWriteTested(this.interpreter, effect.site);
+      (effect.kind === 'store' && uses.some(mayRefuse)) ||
+      (storesState(effect) && mayBeUnseen(effect) && isWriteTested(this.interpreter, effect.site));
     return silenceReasonAt(this.effectsOf(origin).find(isRefusal)?.site, 'refuses-next');
   }
 

@@ -35,7 +35,7 @@ export function isUnusedEffect({ project }: Interpreter, { at }: Site): boolean 
   const { code } = node;
   if (code.op === 'call') {
     // The hook of an argument, as in `options.onError?.(error)`, is left to the analysis of the callers.
-    const isOwnHook = code.isOptional === true && code.path.length === 2 && code.path[0] === 'this';
+    const isOwnHook = code.isOptional && code.path.length === 2 && code.path[0] === 'this';
     const name = calleeNameOf(code);
     return isOwnHook && !modulesWith(name).some((other) => defines(other, name));
   }

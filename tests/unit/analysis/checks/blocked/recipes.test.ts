@@ -25,7 +25,7 @@ function blockersIn(publisher: string, caller: string): string[] {
 
 describe.each(['kafkajs', 'confluent', 'node-rdkafka', 'platformatic', 'java-api'])('for %s', (client) => {
   const page = readFileSync(new URL(`../../../../../docs/recipes/${client}.md`, import.meta.url), 'utf8');
-  const [{ code = '' } = {}] = blocksUnder(page, 'A publisher');
+  const code = blocksUnder(page, 'A publisher')[0]?.code ?? '';
   const recipe = client === 'java-api' ? `${code}\n${JAVA_SET_UP}` : code;
 
   it.each(Object.entries(CALLERS))('only a queue that keeps a rejection blocks %s', (_, caller) => {

@@ -1,6 +1,7 @@
 /* What keeps the input of a consumer whose transaction has failed. */
 import { describe, expect, it } from 'vitest';
 import { rulesIn } from '../../../../harness/lint.js';
+import { TestProject } from '../../../../harness/linted-project.js';
 import { messageTextsFrom, reportCount } from '../../../../harness/reports.js';
 import { ABORT, KAFKAJS } from '../../../../harness/twins.js';
 
@@ -50,6 +51,17 @@ describe('telling someone of the error', () => {
   });
 });
 
+it('reports a consumer whose records come through unknown code', () => {
+  const code = `${PRELUDE}
+for await (const { topic, partition, message } of db.bridge(consumer)) {
+  const tx = await producer.transaction().catch(() => process.exit(1));
+  try { ${WORK} } catch { await tx.abort().catch(() => process.exit(1)); ${RENEW} continue; }
+  await tx.commit().catch(() => process.exit(1));
+}`;
+
+  expect(reportCount(RULE, code)).toBe(1);
+});
+
 describe('an exit', () => {
   const LATE = [
     'void shutdown(1);',
@@ -71,8 +83,37 @@ describe('an exit', () => {
     expect(rulesIn(handling(`isStopping = true; ${exit}`, 'if (isStopping) return;'))).toEqual([]);
   });
 
+  it('may come late if the flag is a text', () => {
+    const code = handling(
+      "health.phase = 'stopping'; void shutdown(1);",
+      "if (health.phase === 'stopping') return;",
+    );
+
+    expect(rulesIn(code)).toEqual([]);
+  });
+
+  it('may come late if another module has the flag', () => {
+    const project = new TestProject({
+      'main.js': `import { isRunning, stop } from './lifecycle.js'; ${handling('void stop();', 'if (!isRunning()) return;')}`,
+      'lifecycle.js': `import { telemetry } from 'acme';
+        let phase = 'running';
+        export const isRunning = () => phase === 'running';
+        export async function stop() { phase = 'stopping'; await telemetry.flush(); process.exit(1); }`,
+    });
+
+    expect(project.lint('main.js')).toEqual([]);
+  });
+
   it('comes too late if nothing tests the flag', () => {
     expect(reportCount(RULE, handling('isStopping = true; void shutdown(1);'))).toBe(1);
+  });
+
+  // knownMiss: the callback of `close()` runs at once, so its exit seems to come before the handler returns.
+  it.fails("comes too late in the callback of a server's `close()`", () => {
+    const code = `import { createServer } from 'node:http'; const server = createServer();
+      ${handling('server.close(() => process.exit(1));')}`;
+
+    expect(reportCount(RULE, code)).toBe(1);
   });
 
   it('may come late if the flag is tested after a lookup', () => {

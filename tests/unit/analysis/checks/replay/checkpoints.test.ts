@@ -39,6 +39,10 @@ it('reports one that resumes from memory', () => {
   expect(rulesIn(program(READ, ''))).toEqual(['no-replay-after-commit']);
 });
 
+it('reports one that reads its checkpoint again, but does not use it', () => {
+  expect(rulesIn(program(READ, 'console.info(await readCheckpoint());'))).toEqual(['no-replay-after-commit']);
+});
+
 it('does not ask to rewind a program that has no consumer', () => {
   const code = `${program('', READ)}
 import { db } from 'acme';

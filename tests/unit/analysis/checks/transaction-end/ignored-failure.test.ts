@@ -37,6 +37,8 @@ describe('a relay', () => {
     'await db.saveForRetry(row);',
     'await db.park(row.id, error.message);',
     'row.hasFailed = true;',
+    "await db.setStatus(row.id, 'failed');",
+    'await db.failureLog.create({ row, error });',
   ])('is accepted if its handler does `%s`', (handler) => {
     expect(rulesIn(relay(handler))).toEqual([]);
   });
@@ -46,6 +48,7 @@ describe('a relay', () => {
     "await db.query('DELETE FROM outbox WHERE id = $1', [row.id]);",
     'await db.outbox.update({ where: { id: row.id }, data: { sentAt: new Date() } });',
     'await row.destroy();',
+    "await db.set('cursor', row.id);",
   ])('gives a receipt with `%s`', (receipt) => {
     expect(rulesIn(relay(LOG, receipt))).toEqual([RULE]);
   });
@@ -54,10 +57,21 @@ describe('a relay', () => {
     '',
     'console.info(row.id);',
     'await db.touch();',
+    'await channel.handle(row);',
+    'await db.history.insert(row);',
+    "await db.set('latest', JSON.stringify(row));",
     'await db.locks.release(row.id);',
     'const details = await db.load(row.id); console.info(details);',
   ])('gives no receipt with `%s`', (call) => {
     expect(rulesIn(relay(LOG, call))).toEqual([]);
+  });
+
+  it('is told to take a receipt out of its `finally`', () => {
+    expect(messageTextsOf(relay(LOG, 'finally { await db.markSent(row); }'))).toEqual([
+      expect.stringContaining(
+        'Move that call from the `finally` to the end of the `try`. At the end of the handler',
+      ),
+    ]);
   });
 
   it('is told the receipt, and gets no fix', () => {
@@ -89,6 +103,42 @@ for (const row of await db.unsent()) { ${use} }`;
   ]);
 });
 
+describe('the results of several calls', () => {
+  const program = (body: string): string => `${PRELUDE}
+async function ship(row) { try { await publish(row); return true; } catch (error) { ${LOG} return false; } }
+const rows = await db.unsent();
+${body}`;
+
+  it.each([
+    'const results = await Promise.all(rows.map(ship)); await db.markSent(rows.filter((_, index) => results[index]));',
+    'const results = []; for (const row of rows) results.push(await ship(row)); await db.markSent(rows.filter((_, index) => results[index]));',
+    'const ids = await Promise.all(rows.map(async (row) => ((await ship(row)) ? row.id : null))); await db.markSent(ids.filter(Boolean));',
+    "const results = await Promise.allSettled(rows.map(publish)); await db.markSent(rows.filter((_, index) => results[index].status === 'fulfilled'));",
+  ])('may decide the receipt: `%s`', (body) => {
+    expect(rulesIn(program(body))).toEqual([]);
+  });
+
+  it('decide nothing if they are discarded', () => {
+    expect(rulesIn(program('await Promise.all(rows.map(ship)); await db.markSent(rows);'))).toEqual([RULE]);
+  });
+
+  it('decide nothing if they are only settled', () => {
+    const code = program(
+      'for (const row of rows) { await Promise.allSettled([publish(row)]); await db.markSent(row); }',
+    );
+
+    expect(messageTextsOf(code)).toEqual([expect.stringContaining('Use `Promise.all()`, or confirm only')]);
+  });
+
+  // knownMiss: in the model's loop, the path on which all succeed is joined with one that has caught an
+  // error.
+  it.fails('decide nothing if all are settled at once', () => {
+    const code = program('await Promise.allSettled(rows.map(publish)); await db.markSent(rows);');
+
+    expect(rulesIn(code)).toEqual([RULE]);
+  });
+});
+
 describe('other receipts', () => {
   const handled = (handler: string, row = 'row'): string =>
     `try { await publish(${row}); } catch (error) { ${HERE} ${handler} }`;
@@ -118,7 +168,7 @@ export async function ship(row) {
 
   it.each([
     [route, 'so the route responds as if the records were committed.'],
-    [job, 'so the job completes as if the records were committed.'],
+    [job, 'so its job or message is acknowledged as if the records were committed.'],
   ])('are named in the message (%#)', (program, text) => {
     expect(messageTextsOf(program(LOG))).toEqual([expect.stringContaining(text)]);
   });
@@ -137,6 +187,25 @@ it.each([
     'a route that does not wait for a helper that logs',
     `async function announce(row) { try { await publish(row); } catch (error) { ${LOG} } }
     express().post('/', (request, response) => { void announce(request.body); response.sendStatus(202); });`,
+  ],
+  [
+    'a repeatable job that logs a failed snapshot',
+    "new Worker('snapshots', async () => { await publish(await db.snapshot()).catch(console.error); });",
+  ],
+  [
+    'a route that responds with the result of other work',
+    `express().post('/login', async (request, response) => {
+      const session = await db.logIn(request.body);
+      await publish({ text: session.user }).catch(console.error);
+      response.json(session);
+    });`,
+  ],
+  [
+    'a route that shows the error in its page',
+    `express().post('/', async (request, response) => {
+      try { await publish(request.body); } catch (error) { response.locals.error = error; }
+      response.render('order');
+    });`,
   ],
   [
     'a route that has responded before',

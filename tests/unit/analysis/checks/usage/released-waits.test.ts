@@ -104,3 +104,19 @@ it.each([
 
   expect(project.lint('main.ts').includes('no-concurrent-transactions')).toBe(isReported);
 });
+
+it.each([
+  ['claimed.payload', true],
+  ['{ run: claimed.id, rows: await it.findAll() }', false],
+])('takes a claim for a lock unless it is the only source of `%s`', (value, isReported) => {
+  const project = new TestProject({
+    'main.ts': `${PUBLISHER} ${MADE}
+      setInterval(async () => {
+        const claimed = await it.claim('orders');
+        if (!claimed) return;
+        try { await publish(JSON.stringify(${value})); } finally { await it.complete(claimed.id); }
+      }, 1000);`,
+  });
+
+  expect(project.lint('main.ts').includes('no-concurrent-transactions')).toBe(isReported);
+});

@@ -1,0 +1,282 @@
+/* Records the calls and writes that follow each commit, and those that follow each failure. */
+import { addTo } from '../../../support/multimap.js';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
+import { structuralValueOf } from '../../domain/reachability.js';
+import { isWithin, type Site } from '../../domain/sites.js';
+import type { State } from '../../domain/state.js';
+import { isNullish, type Value } from '../../domain/values.js';
+import { overlap } from '../../domain/variants.js';
+import { isOnRequest } from '../../engine/entry-points/invoke.js';
+import { errorsIn } from '../../engine/errors/error-flow.js';
+import type { Interpreter, Invocation } from '../../engine/interpreter.js';
+import { kindOf } from '../../kafka/api.js';
+import type { Observer } from '../../kafka/events.js';
+import { looksLikeHealthField } from '../../name-guesses/alerts.js';
+import { looksLikeOnlyLogging } from '../../name-guesses/logging.js';
+import { isModelCode } from '../../project/project.js';
+import { soleError, soleErrorOfAnyKind } from '../queries/sole-error.js';
+import {
+  effectOf,
+  isBookkeeping,
+  isDiscardedByUser,
+  onlyObserves,
+  pathOfCall,
+  type Effect,
+} from './effects.js';
+import { noteResponse, receiptOfCall, receiptOfExit, type Receipt } from './receipts.js';
+import { RecordSources } from './record-sources.js';
+
+export interface CommitEffect extends Effect {
+  readonly receipt?: Receipt | undefined;
+  /** It is the end of an entry point. A failure need not reach each of those. */
+  readonly isExit?: boolean;
+}
+
+export interface FailureEffect extends Effect {
+  /** It gets the failed records or their position, and so may store them. */
+  readonly getsRecords?: boolean;
+  readonly getsError?: boolean;
+  /** It is a call that nothing waits for, or that gets only the position of a consumed record. */
+  readonly isSideNote?: boolean;
+  /** It writes a constant, such as `isBroken = true`. */
+  readonly isFlag?: boolean;
+  /** It clears a variable or stores the error. That matches a write after a commit, but is no own effect. */
+  readonly isIncidental?: boolean;
+  /** The loop around the failure has gone on to its next iteration. */
+  readonly isInNextIteration?: boolean;
+}
+
+/** An effect, with the variants of one failed call that lead to it. */
+export interface Reached {
+  readonly effect: FailureEffect;
+  mask: bigint;
+}
+
+/** The error whose handling a path shows. What follows a second error says nothing about the first. */
+function handledErrorOf(state: State): ErrorRecord | undefined {
+  const error = soleErrorOfAnyKind(state) ?? soleError(state);
+  return error && !has(error, Status.Restarted) ? error : undefined;
+}
+
+const committedBeginsOf = ({ isOnSuccessPath, sessions }: State): Site[] =>
+  isOnSuccessPath
+    ? sessions.flatMap(({ phase, begin }) => (phase === 'committed' && begin ? begin : []))
+    : [];
+
+/** Its answers are final once all entry points have run. A transaction is identified by its begin. */
+export class RecordedEffects {
+  readonly sources: RecordSources;
+  /** For each transaction, the effects that follow its commit, by their exact keys. */
+  readonly #afterCommit = new Map<Site | undefined, Map<string, CommitEffect>>();
+  /** For each failed call, the effects that follow it, by their exact keys. */
+  readonly #afterFailure = new Map<Site, Map<string, Reached>>();
+  /** The code that some path without an error executes. */
+  readonly #usualSites = new Set<Site | undefined>();
+  /** For each call, the effects inside it, after a commit or a failure. */
+  readonly #insideCalls = new Map<Site, Set<FailureEffect>>();
+
+  constructor(private readonly interpreter: Interpreter) {
+    this.sources = new RecordSources(interpreter);
+  }
+
+  #addAfterCommit(begin: Site, effect: CommitEffect): void {
+    const effects = this.#afterCommit.getOrInsertComputed(begin, () => new Map());
+    if (!effects.get(effect.exactKey)?.receipt) effects.set(effect.exactKey, effect);
+  }
+
+  #addAfterFailure({ loop }: ErrorRecord, { site, mask }: ErrorOrigin, effect: FailureEffect): void {
+    const isInNextIteration = loop !== undefined && effect.site !== undefined && isWithin(effect.site, loop);
+    const reached = this.#afterFailure
+      .getOrInsertComputed(site, () => new Map())
+      .getOrInsert(`${effect.exactKey} ${effect.site?.id} ${isInNextIteration}`, {
+        effect: { ...effect, isInNextIteration },
+        mask: 0n,
+      });
+    reached.mask |= mask;
+  }
+
+  /**
+   * Records an effect of a path that has committed or failed. Each function describes it for one transaction,
+   * or returns undefined if it does not count.
+   */
+  #note(
+    state: State,
+    site: Site | undefined,
+    afterCommit: (begin: Site) => CommitEffect | undefined,
+    afterFailure: (origin: ErrorOrigin, error: ErrorRecord) => FailureEffect | undefined,
+  ): void {
+    const remember = (effect: FailureEffect): void => {
+      for (const call of site?.chain ?? []) addTo(this.#insideCalls, call, effect);
+    };
+    if (state.isOnSuccessPath && site) this.#usualSites.add(site);
+    for (const begin of committedBeginsOf(state)) {
+      const effect = afterCommit(begin);
+      if (!effect) continue;
+      this.#addAfterCommit(begin, effect);
+      remember(effect);
+    }
+
+    const error = handledErrorOf(state);
+    for (const origin of error?.origins ?? []) {
+      const effect = error && afterFailure(origin, error);
+      if (!effect) continue;
+      this.#addAfterFailure(error, origin, effect);
+      remember(effect);
+    }
+  }
+
+  #noteUnknownCall(callee: Value, call: Invocation): void {
+    const { interpreter } = this;
+    const { state, site, args, receiver, code, isNew } = call;
+    noteResponse(interpreter, callee, call);
+    const describe = (): Effect | undefined => {
+      // An argument of another call is compared as a part of that call.
+      if (isNew || code?.isOperand || onlyObserves(callee, call)) return undefined;
+      // `callback(null)` is the same effect as `callback()`, wherever it is written.
+      const given = args.slice(0, args.findLastIndex((arg) => !isNullish(arg)) + 1);
+      return effectOf(
+        interpreter,
+        state,
+        site,
+        given,
+        `call ${structuralValueOf(interpreter.values, state, callee).id}`,
+      );
+    };
+    this.#note(
+      state,
+      site,
+      (begin) => {
+        const effect = describe();
+        return (
+          effect && { ...effect, receipt: receiptOfCall(interpreter, this.sources, begin, callee, call) }
+        );
+      },
+      ({ begin }) => {
+        const effect = describe();
+        const getsRecords = this.sources.isSource(begin, receiver) || this.sources.areIn(begin, state, args);
+        const getsError = errorsIn(interpreter, state, args) !== 0;
+        const isSideNote = !code?.isAwaited || !this.sources.isConsumedDataIn(state, args);
+        return effect && { ...effect, getsRecords, getsError, isSideNote };
+      },
+    );
+  }
+
+  /**
+   * A write to a local variable counts only if it has to do with the records. The engine follows any other
+   * value to the calls that get it, but loses what is in a collection, such as the results of a `map`.
+   *
+   * @param name - The name of a shared variable or field.
+   */
+  #noteWrite(state: State, written: Value, site: Site, target: Value | undefined, name?: string): void {
+    const { interpreter } = this;
+    const isCollected = name === undefined && target !== undefined;
+    const value = isCollected && written.kind === 'promise' ? written.value : written;
+    const isToSource = (begin: Site | undefined): boolean =>
+      target !== undefined && this.sources.isSource(begin, target);
+    const getsRecords = (begin: Site | undefined): boolean =>
+      isToSource(begin) || this.sources.areIn(begin, state, [value]);
+    const describe = (begin: Site | undefined): Effect | undefined => {
+      const isLasting = name !== undefined || isCollected || getsRecords(begin);
+      const counts = isToSource(begin) || (isLasting && !isBookkeeping(value));
+      return counts ? effectOf(interpreter, state, site, [value]) : undefined;
+    };
+
+    this.#note(state, site, describe, ({ begin }) => {
+      const effect = describe(begin);
+      if (!effect) return undefined;
+      // The next failure overwrites `lastFailure = { message, error }`, but not `failures.push(…)`.
+      const keepsRecords = getsRecords(begin) && (!name || isToSource(begin));
+      // `res.locals.error = error` is for the client, and what a model stores is a callback's result.
+      const isOutcome = isOnRequest(target) || isModelCode(site.at);
+      const getsError = errorsIn(interpreter, state, [value]) !== 0;
+      const isNote = getsError || looksLikeHealthField(name ?? '') || (isNullish(value) && !isCollected);
+      if (isNote && !keepsRecords && !isOutcome) return { ...effect, isIncidental: true };
+      const isFlag = value.kind === 'constant' && !isCollected;
+      return { ...effect, getsRecords: getsRecords(begin), getsError, isFlag };
+    });
+  }
+
+  /** Records an effect that is the same for each transaction. */
+  #notePlain(state: State, site: Site | undefined, describe: () => CommitEffect): void {
+    this.#note(state, site, describe, describe);
+  }
+
+  readonly observer: Observer = {
+    operation: (event) => {
+      if (event.operation === 'send') this.sources.noteSend(event);
+    },
+    calledUnknown: (callee, call) => {
+      this.#noteUnknownCall(callee, call);
+    },
+    called: ({ method, receiver, invocation: { state, site, args } }) => {
+      const isOnProducer = kindOf(receiver) === 'producer' || kindOf(receiver) === 'transaction';
+      if (method.role !== 'outside-send' && (isOnProducer || method.operation)) return;
+      this.#notePlain(state, site, () => effectOf(this.interpreter, state, site, args));
+    },
+    assigned: (state, value, variable, { site, frame }) => {
+      // `storedShared` has the assignments to a variable that outlives the call.
+      const isShared = variable.depth === 0 && frame?.closure.fn.depth !== 0;
+      this.#noteWrite(state, value, site, undefined, isShared ? variable.name : undefined);
+    },
+    storedShared: (state, value, site, target) => {
+      this.#noteWrite(state, value, site, target?.owner, target?.name ?? '');
+    },
+    retained: (state, value, target, site) => {
+      const isLocal = !state.shared.has(target) && target.kind === 'object';
+      if (isLocal) this.#noteWrite(state, value, site, target);
+    },
+    collected: (value, list, { state, site, frame }) => {
+      const followsTransaction = state.errors.length > 0 || committedBeginsOf(state).length > 0;
+      if (followsTransaction && !isDiscardedByUser(frame)) this.#noteWrite(state, value, site, list);
+    },
+    // `await orders.setStatus(id, 'failed')` may be a write. It is no receipt, and not known to keep a
+    // record.
+    logged: (callee, call) => {
+      if (!call.code?.isAwaited || looksLikeOnlyLogging(pathOfCall(callee, call))) return;
+      this.#notePlain(call.state, call.site, () =>
+        effectOf(this.interpreter, call.state, call.site, call.args),
+      );
+    },
+    removed: (state, collection) => {
+      this.#notePlain(state, undefined, () =>
+        effectOf(this.interpreter, state, undefined, [], `removed ${collection.id}`),
+      );
+    },
+    skipped: (state, call) => {
+      for (const effect of [...(this.#insideCalls.get(call) ?? [])]) {
+        for (const begin of committedBeginsOf(state)) this.#addAfterCommit(begin, effect);
+        const error = handledErrorOf(state);
+        for (const origin of error?.origins ?? []) if (error) this.#addAfterFailure(error, origin, effect);
+      }
+    },
+    exit: (exit) => {
+      const { state, kind, value } = exit;
+      if (kind === 'side') return;
+      const subject = kind === 'exit' ? `exit ${exit.site.id}` : kind;
+      const describe = (): Effect => effectOf(this.interpreter, state, undefined, [value], subject);
+      const afterCommit = (begin: Site): CommitEffect => {
+        const receipt = receiptOfExit(this.interpreter, exit);
+        // A repeatable job that takes no data is a schedule, and its next run makes up for this one.
+        const isSchedule = receipt?.kind === 'job' && !this.sources.comeFromCaller(begin);
+        return { ...describe(), isExit: true, receipt: isSchedule ? undefined : receipt };
+      };
+      this.#note(state, undefined, afterCommit, describe);
+    },
+  };
+
+  afterFailureOf({ site, mask }: ErrorOrigin): Reached[] {
+    return [...(this.#afterFailure.get(site)?.values() ?? [])].filter((reached) =>
+      overlap(reached.mask, mask),
+    );
+  }
+
+  /** The effects that follow the commit of the failed transaction, by their exact keys. */
+  afterCommitOf({ begin }: ErrorOrigin): ReadonlyMap<string, CommitEffect> {
+    return this.#afterCommit.get(begin) ?? new Map();
+  }
+
+  /** Whether some path without an error executes the code. */
+  isUsual(site: Site | undefined): boolean {
+    return this.#usualSites.has(site);
+  }
+}
