@@ -1,11 +1,12 @@
 /* What a failure must lead to after a change, for that change to be an autofix. */
+import { isHandled } from '../../analysis/checks/recovery/fates/fate.js';
 import type { ErrorOutcome, Finding } from '../../analysis/result.js';
 import { contains } from '../../support/syntax/enclosing.js';
 import { hasFixProperty } from '../fix-properties.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
 import { isGivenProducer } from '../preconditions/possible-callers.js';
 import { breakagesOf, type Breakage } from './breakages.js';
-import { errorOutcomesOf, RECOVERED, type Analyses } from './recovery.js';
+import { errorOutcomesOf, type Analyses } from './recovery.js';
 
 export function keepsPromiseOfAutofix(finding: Finding, analyses: Analyses): boolean {
   if (keepsBrokenProducerInConsumer(finding, analyses)) return false;
@@ -21,7 +22,7 @@ export function keepsPromiseOfAutofix(finding: Finding, analyses: Analyses): boo
 function failsCleanly(finding: Finding, { after, toOld, linted }: Analyses): boolean {
   const outcomes = errorOutcomesOf(finding, after, toOld);
   const isSettled = ({ fate, isAborted }: ErrorOutcome): boolean =>
-    isAborted || RECOVERED.includes(fate) || (fate === 'returned' && isGivenProducer(linted, finding.call));
+    isAborted || isHandled(fate) || (fate === 'returned' && isGivenProducer(linted, finding.call));
   return outcomes.length > 0 && outcomes.every((outcome) => outcome.isFailure && isSettled(outcome));
 }
 

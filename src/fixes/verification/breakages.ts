@@ -1,9 +1,9 @@
 /* Compares what becomes of a producer that an error has broken, before and after a change. */
+import { isHandled, isInUse } from '../../analysis/checks/recovery/fates/fate.js';
 import type { EntryPoint, ErrorOutcome, Fate } from '../../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { categoryOf, type RowId } from '../../taxonomy/index.js';
 import type { ToOld } from '../editing/change.js';
-import { RECOVERED } from './recovery.js';
 
 /** Errors of one call that break the producer, and what one path does with that producer. */
 export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate'> {
@@ -28,21 +28,19 @@ export const breakagesOf = (entryPoints: readonly EntryPoint[], toOld: ToOld): B
       return { at: toOld(call.range[0]), operation, rows: [...outcome.rows].filter(breaks), fate };
     });
 
-const STILL_IN_USE: readonly Fate[] = ['kept', 'returned'];
-
 const errorsOf = ({ at, operation, rows }: Breakage): string[] =>
   rows.map((row) => `${at ?? 'new'} ${operation} ${row}`);
 
 /** The errors, each with its call, from which some path recovers. */
 const recoveredErrorsOf = (breakages: readonly Breakage[]): ReadonlySet<string> =>
-  new Set(breakages.filter(({ fate }) => RECOVERED.includes(fate)).flatMap(errorsOf));
+  new Set(breakages.filter(({ fate }) => isHandled(fate)).flatMap(errorsOf));
 
 /** Whether a change keeps a broken producer in use after an error from which the program recovered. */
 export function losesRecovery(before: readonly Breakage[], after: readonly Breakage[]): boolean {
   const wasRecovered = recoveredErrorsOf(before);
   const isStillRecovered = recoveredErrorsOf(after);
   return after
-    .filter(({ fate }) => STILL_IN_USE.includes(fate))
+    .filter(({ fate }) => isInUse(fate))
     .flatMap(errorsOf)
     .some((error) => wasRecovered.has(error) && !isStillRecovered.has(error));
 }

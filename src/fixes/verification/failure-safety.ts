@@ -1,4 +1,5 @@
 /* Judges what becomes of the producer after a failure that the unchanged program retries. */
+import { isGone } from '../../analysis/checks/recovery/fates/fate.js';
 import type { Analysis, EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { profileOf } from '../../clients/index.js';
@@ -15,7 +16,7 @@ import {
 } from '../applicability.js';
 import type { ToOld } from '../editing/change.js';
 import { enclosingStatement, statementsAfter } from '../editing/statements.js';
-import { NEVER_REUSED, errorOutcomesOf, inCallers } from './recovery.js';
+import { errorOutcomesOf, inCallers } from './recovery.js';
 
 /** This file leaves a broken producer as it is, so the callers in other files decide. */
 const LEFT_TO_CALLERS: Applicability = { ...NEEDS_REVIEW };
@@ -66,9 +67,7 @@ function safetyWithoutResend({ client }: Finding, outcomes: readonly ErrorOutcom
   // With kafkajs and Platformatic, an abort after a failed send leaves wrong sequence numbers, so the
   // producer must not be used again. Closing is not enough with kafkajs, whose producer can be reconnected.
   const { canReconnect } = profileOf(client).behaviour;
-  const reusable = outcomes.filter(({ fate }) =>
-    fate === 'closed' ? canReconnect : !NEVER_REUSED.includes(fate),
-  );
+  const reusable = outcomes.filter(({ fate }) => (fate === 'closed' ? canReconnect : !isGone(fate)));
   if (reusable.some(({ fate }) => fate !== 'returned')) return REUSES_PRODUCER;
   return reusable.length > 0 || outcomes.length === 0 ? LEFT_TO_CALLERS : SAFE;
 }

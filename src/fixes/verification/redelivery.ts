@@ -2,6 +2,7 @@
  * Checks that a fix does not make a consumer duplicate its output. If its callback throws, a consumer
  * delivers the record again, even if the transaction has committed its offset.
  */
+import { isGone } from '../../analysis/checks/recovery/fates/fate.js';
 import type { EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { enclosingTry } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
@@ -9,7 +10,6 @@ import type { Source } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
 import { isSleep } from '../effects.js';
-import { NEVER_REUSED } from './recovery.js';
 
 /**
  * The code whose failure makes a consumer write its output twice, as offsets in the old text. New code has
@@ -19,7 +19,7 @@ type Redeliveries = (number | undefined)[];
 
 /** Whether a failed commit, which may have succeeded, is repeated by a new producer or a new process. */
 function mayDoubleOutput({ operation, fate }: ErrorOutcome, sendsOffsets: boolean): boolean {
-  if (operation !== 'commit' || !NEVER_REUSED.includes(fate)) return false;
+  if (operation !== 'commit' || !isGone(fate)) return false;
   // A restarted consumer resumes from the offsets of the transaction, if that has committed.
   return fate !== 'exits' || !sendsOffsets;
 }

@@ -1,4 +1,5 @@
 /* Judges a fix that runs the user's recovery for more errors. */
+import { isRecovered } from '../../analysis/checks/recovery/fates/fate.js';
 import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { REPLAYS_COMMIT, SAFE, UNRESOLVED, type Applicability } from '../applicability.js';
@@ -17,7 +18,7 @@ function getsNewProducer(outcomes: readonly ErrorOutcome[]): boolean {
     .filter(({ rows }) => rows.has('unknown'))
     .filter((outcome) => !stillWorks(outcome))
     .map(({ fate }) => fate);
-  return fates.includes('replaced') && fates.every((fate) => fate === 'replaced' || fate === 'exits');
+  return fates.includes('replaced') && fates.every(isRecovered);
 }
 
 export function safetyOfWiderRecovery(

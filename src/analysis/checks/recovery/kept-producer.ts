@@ -21,6 +21,7 @@ import { isInRunner } from '../../kafka/runner.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
 import { swallowingHandlerOf, producerKeyOf } from '../queries/report-sites.js';
+import { isRecovered } from './fates/fate.js';
 
 /** An error after which the next call begins a transaction on the same producer. */
 interface Suspect {
@@ -35,7 +36,7 @@ export const keptProducer: Check = (context) => {
   /** The producers that a factory returns without creating them, each with the place of its runner. */
   const reusedByFactory = new Map<Value, Site>();
   /** For each failed operation, whether its paths without a second error all replace the producer or exit. */
-  const isRecovered = new Map<Site, boolean>();
+  const hasRecovered = new Map<Site, boolean>();
   /** The errors of the paths on which an entry point throws. */
   const thrown = new Set<ErrorRecord>();
 
@@ -46,15 +47,15 @@ export const keptProducer: Check = (context) => {
 
     for (const { site } of certainOrigins(error, lastingVariants(error.table))) {
       // Another path has kept the producer already.
-      if (isRecovered.get(site) === false) continue;
+      if (hasRecovered.get(site) === false) continue;
       const fate = context.fates.fateAtExit(exit, error);
-      isRecovered.set(site, fate === 'exits' || fate === 'replaced');
+      hasRecovered.set(site, isRecovered(fate));
     }
   }
 
   function causeOf({ error, origin }: Suspect): { detail: DetailOf<'defunct-reuse'>; related: Site } {
     // In `catch { await tx.abort(); await renew(); }`, only a failure of the abort skips the recovery.
-    if (error.abort && isRecovered.get(origin.site)) return { detail: 'failed-abort', related: error.abort };
+    if (error.abort && hasRecovered.get(origin.site)) return { detail: 'failed-abort', related: error.abort };
     const isReconnected = has(error, Status.ClosedOrReplaced | Status.Reconnected);
     return { detail: isReconnected ? 'reconnected' : 'next-call', related: origin.site };
   }

@@ -3,7 +3,7 @@
  * errors and keeps its shared producer, for example, leaves them `HandleErrors`, `Recover` and, if it has no
  * queue, `Serialise`. Callers that cannot break any of these need not be executed (see hazards.ts).
  */
-import type { Fate } from '../../checks/recovery/fates/fate.js';
+import { isGone } from '../../checks/recovery/fates/fate.js';
 import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import type { IrFunction } from '../../ir/instructions.js';
@@ -39,8 +39,6 @@ export type Obligations = ReadonlyMap<number, number>;
 
 export const combined = (sets: Iterable<number>): number => [...sets].reduce((all, bits) => all | bits, 0);
 
-const RECOVERIES: readonly Fate[] = ['exits', 'replaced', 'discarded'];
-
 /** The obligations that follow from one failure, and from what then becomes of the producer. */
 function obligationsAfter({ fate, origins, isFailure }: FateRecord, { assumptions, contexts }: Run): number {
   // The analysis of a caller does not explore a failed abort in another file.
@@ -48,7 +46,7 @@ function obligationsAfter({ fate, origins, isFailure }: FateRecord, { assumption
   // A closed producer counts as replaced if its client was only inferred, as for a global one, whose
   // replacement cannot be seen. It also does if each call starts by connecting the object that owns it.
   const isRenewed = assumptions.size > 0 || origins.every(({ site }) => contexts.get(site)?.connectsOwner);
-  const isRecovered = RECOVERIES.includes(fate) || (fate === 'closed' && isRenewed);
+  const isRecovered = isGone(fate) || (fate === 'closed' && isRenewed);
   return (
     Obligation.HandleErrors |
     (isRecovered ? 0 : Obligation.Recover) |

@@ -1,4 +1,5 @@
 /* What a program already does, so that the advice of a finding does not ask for it. */
+import { isGone, isRecovered } from '../../checks/recovery/fates/fate.js';
 import { breaksOnFailedSend } from '../../../clients/derived-facts.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import type { CheckReport } from '../../checks/check.js';
@@ -37,7 +38,7 @@ function fatesAfter({ fates, operations }: Run, { call, operation, client }: Che
 }
 
 function recovers({ contexts }: Run, { fate, origins, mayRecoverLater = false }: FateRecord): boolean {
-  if (fate === 'replaced' || fate === 'exits' || mayRecoverLater) return true;
+  if (isRecovered(fate) || mayRecoverLater) return true;
   // A closed client of NestJS gets a new producer from the `connect()` with which the next call starts.
   return fate === 'closed' && origins.every(({ site }) => contexts.get(site)?.connectsOwner);
 }
@@ -72,9 +73,7 @@ export function hasProducerPerCall(run: Run, report: CheckReport): boolean {
   const fates = fatesInEntry(run, report)
     .filter((record) => isAfter('send', record) || isAfter('commit', record))
     .map(({ fate }) => fate);
-  return (
-    fates.includes('discarded') && fates.every((fate) => ['discarded', 'replaced', 'exits'].includes(fate))
-  );
+  return fates.includes('discarded') && fates.every(isGone);
 }
 
 /** Whether the paths of an abort that keep the producer all throw, in a file that another one imports. */

@@ -1,31 +1,63 @@
-/* The possible fates of a producer after an error, and which count as kept. fates.ts computes them. */
+/* The possible fates of a producer after an error, and what each means. fates.ts computes them. */
 import type { ErrorOrigin } from '../../../domain/errors.js';
 import type { SilenceReason } from '../../silence-reason.js';
 
-/** What becomes of the producer after an error. */
-export type Fate =
+interface FateTraits {
+  /** The program has closed or replaced the producer, or has ended. */
+  readonly isHandled?: true;
+  /** No later transaction can get the producer. A closed one may be connected again. */
+  readonly isGone?: true;
+  /** The program, or its caller, is known to hold the producer as the error has left it. */
+  readonly isInUse?: true;
+  /** The program has neither stopped nor replaced the producer, even if that still works. */
+  readonly isUnrecovered?: true;
+  /** The failed call itself, in its handler or its loop, can go on with a broken producer. */
+  readonly isKeptInCall?: true;
+  /** A later call can get a broken producer. */
+  readonly isKeptAfterCall?: true;
+}
+
+const FATES = {
   /** The process ends, or begins no further transaction. */
-  | 'exits'
+  exits: { isHandled: true, isGone: true },
   /** Later transactions get another producer. */
-  | 'replaced'
+  replaced: { isHandled: true, isGone: true },
   /** It was made for this call alone. */
-  | 'discarded'
+  discarded: { isGone: true },
   /** It goes back to the unknown caller that has passed it in, and the error is thrown to that caller. */
-  | 'returned'
+  returned: { isInUse: true },
   /** Later calls still get it, but it is closed, and a supervisor or a caller may notice that. */
-  | 'closed'
+  closed: { isHandled: true },
   /** Code that the path does not execute, such as a listener, may exit or replace it. */
-  | 'unknown'
+  unknown: {},
   /** It is kept, and its abort has succeeded, which with librdkafka shows that it still works. */
-  | 'usable'
+  usable: { isUnrecovered: true },
   /** The same, and the program answers a refusal of that abort, so it keeps only a producer that works. */
-  | 'checked'
+  checked: {},
   /** It is kept, but the failure stops what would make the next call, as `server.close()` does. */
-  | 'stopped'
+  stopped: { isUnrecovered: true, isKeptInCall: true },
   /** It is kept, unless a function of the project that cannot be seen ends the process. */
-  | 'kept-unless-exit'
+  'kept-unless-exit': { isUnrecovered: true, isKeptInCall: true, isKeptAfterCall: true },
   /** Nothing recovers it. */
-  | 'kept';
+  kept: { isInUse: true, isUnrecovered: true, isKeptInCall: true, isKeptAfterCall: true },
+} as const satisfies Record<string, FateTraits>;
+
+/** What becomes of the producer after an error. */
+export type Fate = keyof typeof FATES;
+
+function testFor(trait: keyof FateTraits): (fate: Fate) => boolean {
+  return (fate) => trait in FATES[fate];
+}
+
+export const isHandled = testFor('isHandled');
+export const isGone = testFor('isGone');
+export const isInUse = testFor('isInUse');
+export const isUnrecovered = testFor('isUnrecovered');
+export const isKeptInCall = testFor('isKeptInCall');
+export const isKeptAfterCall = testFor('isKeptAfterCall');
+
+/** Whether the program itself has made sure that no later transaction gets the producer. */
+export const isRecovered = (fate: Fate): boolean => isHandled(fate) && isGone(fate);
 
 /** A fate with the code that decides it. Only `kept` has no silence reason. */
 export interface ExplainedFate {
@@ -41,12 +73,3 @@ export interface Ending {
   /** Why no later call is known to get it. */
   readonly silenceReasonOf?: (origin: ErrorOrigin) => SilenceReason | undefined;
 }
-
-/** Whether a later call can get a broken producer. */
-export const isKeptAfterCall = (fate: Fate): boolean => fate === 'kept' || fate === 'kept-unless-exit';
-
-/** Whether the failed call itself, in its handler or its loop, can go on with a broken producer. */
-export const isKeptInCall = (fate: Fate): boolean => fate === 'stopped' || isKeptAfterCall(fate);
-
-/** Whether the program has neither stopped nor replaced the producer, even if that still works. */
-export const isUnrecovered = (fate: Fate): boolean => fate === 'usable' || isKeptInCall(fate);
