@@ -1,5 +1,4 @@
 /* Resolves a call to what it runs: an operation of the client, or a function of the project. */
-import { addTo } from '../support/multimap.js';
 import type { Analysis } from '../analysis/result.js';
 import { isAbortName } from '../clients/java-methods.js';
 import { onceByKey, oncePer } from '../support/memoize.js';
@@ -54,7 +53,7 @@ const operationsByCall = oncePer((analysis: Analysis) => {
   const byCall = new Map<TSESTree.Node, Set<Operation>>();
   for (const { node, operation } of analysis.sources) {
     if (!analysis.calleesAt(node).some(({ kind }) => kind === 'function')) {
-      addTo(byCall, node, operation);
+      byCall.getOrInsert(node, new Set()).add(operation);
     }
   }
   return byCall;

@@ -1,4 +1,3 @@
-import { addTo } from '../../support/multimap.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import {
   isConstant,
@@ -82,7 +81,7 @@ export type Enclosure =
     };
 
 export function addAlias({ aliases }: ModuleContext, name: string, alias: string): void {
-  addTo(aliases, name, alias);
+  aliases.getOrInsert(name, new Set()).add(alias);
 }
 
 type WithoutTarget<I> = I extends { readonly to: Register } ? Omit<I, 'to'> : never;

@@ -3,7 +3,6 @@
  * matched by name.
  */
 import { oncePer } from '../../support/memoize.js';
-import { appendTo } from '../../support/multimap.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Call, Instruction, IrFunction, IrModule, Operand, Variable } from './instructions.js';
 
@@ -55,13 +54,13 @@ export const changesIn = oncePer(
       forEachInstruction(fn, (code, sources) => {
         if (code.op === 'call' && code.isMethod) {
           const kind = kindOfMethod(code.path.at(-1) ?? '');
-          if (kind) appendTo(changes, locationOf(sources.get(code.receiver)), { fn, kind });
+          if (kind) changes.getOrInsert(locationOf(sources.get(code.receiver)), []).push({ fn, kind });
         } else if (code.op === 'store' && typeof code.key === 'number') {
           // `pending[id] = record`, whose key is in a register.
-          appendTo(changes, locationOf(sources.get(code.object)), { fn, kind: 'adds' });
+          changes.getOrInsert(locationOf(sources.get(code.object)), []).push({ fn, kind: 'adds' });
         } else if (code.op === 'store' || (code.op === 'write' && code.variable.isCaptured)) {
           const kind = isEmpty(code.from, sources) ? 'removes' : 'assigns';
-          appendTo(changes, locationOf(code), { fn, kind });
+          changes.getOrInsert(locationOf(code), []).push({ fn, kind });
         }
       });
     }
@@ -83,12 +82,12 @@ const callersIn = oncePer(
       forEachInstruction(fn, (code, sources) => {
         if (code.op !== 'call') return;
         // `pending.add(item)` inside a method `add` is no call of that method.
-        if (code.path.at(-1) !== fn.name) appendTo(callers, code.path.at(-1) ?? '', fn);
+        if (code.path.at(-1) !== fn.name) callers.getOrInsert(code.path.at(-1) ?? '', []).push(fn);
         const callbacks = registersCallbacks(code) ? [] : code.args.map(({ value }) => value);
         for (const operand of [code.callee, ...callbacks]) {
           const source = sources.get(operand);
-          if (source?.op === 'closure') appendTo(callers, source.fn, fn);
-          if (source?.op === 'read') appendTo(callers, source.variable.name, fn);
+          if (source?.op === 'closure') callers.getOrInsert(source.fn, []).push(fn);
+          if (source?.op === 'read') callers.getOrInsert(source.variable.name, []).push(fn);
         }
       });
     }

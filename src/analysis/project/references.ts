@@ -3,7 +3,6 @@
  * function results and exports, and gives up on anything else, such as an argument of a call.
  */
 import { oncePer } from '../../support/memoize.js';
-import { appendTo } from '../../support/multimap.js';
 import type { Instruction, IrFunction, IrModule, Operand, Terminator, Variable } from '../ir/instructions.js';
 import { operandsOf } from '../ir/liveness.js';
 import { allInstructionsOf } from '../ir/uses.js';
@@ -52,10 +51,10 @@ const indexOf = oncePer((module: IrModule): Map<Subject | undefined, Node[]> => 
   const index = new Map<Subject | undefined, Node[]>();
   for (const node of module.functions.flatMap((fn) => nodesOf(fn, module))) {
     const { code } = node;
-    if ('variable' in code) appendTo(index, code.variable, node);
-    else if ('key' in code) appendTo(index, constantKeyOf(code.key), node);
-    else if (code.op === 'closure') appendTo(index, code.fn, node);
-    else if (code.op === 'import') appendTo(index, 'import', node);
+    if ('variable' in code) index.getOrInsert(code.variable, []).push(node);
+    else if ('key' in code) index.getOrInsert(constantKeyOf(code.key), []).push(node);
+    else if (code.op === 'closure') index.getOrInsert(code.fn, []).push(node);
+    else if (code.op === 'import') index.getOrInsert('import', []).push(node);
   }
   return index;
 });

@@ -5,7 +5,6 @@ import type { IrFunction } from '../ir/instructions.js';
 import { nodeOf, type Nodes } from './findings/findings.js';
 import type { EntryPoint, ErrorOutcome } from '../result.js';
 import type { Run } from './runs/run-checks.js';
-import { appendTo } from '../../support/multimap.js';
 
 /** For each entry point, the distinct ways in which the errors of its operations end. */
 function outcomesOf({ fates }: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[]> {
@@ -25,7 +24,7 @@ function outcomesOf({ fates }: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[
         ...end,
         rows: rowsIn(call.table, mask),
       };
-      appendTo(outcomes, entry, outcome);
+      outcomes.getOrInsert(entry, []).push(outcome);
     }
   }
   return outcomes;

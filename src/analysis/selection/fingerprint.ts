@@ -11,7 +11,6 @@ import { manifestIn, packageFolderOf } from '../project/resolution/manifest.js';
 import { installedFolderOf } from '../project/resolution/packages.js';
 import { declaredRange, projectRootOf } from '../project/resolution/project-root.js';
 import { filesUsedBy, inputFilesOf } from './inputs.js';
-import { appendTo } from '../../support/multimap.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 
@@ -60,7 +59,7 @@ export function fingerprint(folder = '.'): string {
   const byRoot = new Map<string, string[]>();
   for (const file of [...sourcesIn(start)].sort()) {
     const root = projectRootOf(file, start);
-    appendTo(byRoot, root, file);
+    byRoot.getOrInsert(root, []).push(file);
   }
   const nameOf = (file: string): string => relativePath(file, start);
   // Loaded here, because a top-level import of `node:crypto` would slow down every start of the plugin.

@@ -10,7 +10,6 @@ import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { reachableFrom } from '../../support/work-list.js';
-import { appendTo } from '../../support/multimap.js';
 
 /** Many other APIs have a `transaction`, so only a call without arguments, `transaction()`, counts. */
 const usedNameOf = (method: string): string => (method === 'transaction' ? 'transaction()' : method);
@@ -68,7 +67,7 @@ export function mayUseOnProducer(module: IrModule, method: string, producer: str
 /** The functions that use each name. */
 const usersIn = oncePer(({ functions }: IrModule): ReadonlyMap<string, readonly IrFunction[]> => {
   const users = new Map<string, IrFunction[]>();
-  for (const fn of functions) for (const name of fn.names) appendTo(users, name, fn);
+  for (const fn of functions) for (const name of fn.names) users.getOrInsert(name, []).push(fn);
   return users;
 });
 

@@ -1,5 +1,4 @@
 /* Draws the source lines of a report for the terminal: each line once, with all of its labels beneath it. */
-import { appendTo } from '../../support/multimap.js';
 import { withVisibleControls } from '../terminal/control-characters.js';
 import type { Paint } from '../terminal/paint.js';
 import { wrappedLines } from '../terminal/wrap.js';
@@ -63,7 +62,7 @@ function groupsOf(
   groupOf: (step: ReportStep) => string,
 ): [ReportStep, ...ReportStep[]][] {
   const groups = new Map<string, [ReportStep, ...ReportStep[]]>();
-  for (const step of steps) appendTo(groups, groupOf(step), step);
+  for (const step of steps) groups.getOrInsert(groupOf(step), []).push(step);
   return [...groups.values()];
 }
 

@@ -2,7 +2,6 @@
  * What the terminal, Markdown and HTML formats have in common: the columns of a table, the entries of a cell,
  * and their text.
  */
-import { appendTo } from '../../support/multimap.js';
 import { profileOf } from '../../clients/index.js';
 import type {
   Assessment,
@@ -41,7 +40,7 @@ function alternatives(paths: readonly Path[]): readonly string[] {
   const byFirstStep = new Map<string, Path[]>();
   for (const [first, ...rest] of paths) {
     const text = first ? stepText(first) : LOST_PATH;
-    appendTo(byFirstStep, text, rest);
+    byFirstStep.getOrInsert(text, []).push(rest);
   }
   return [...byFirstStep].map(([first, rests]) => {
     const continuing = rests.filter((rest) => rest.length > 0);

@@ -7,7 +7,6 @@
  */
 import { firstIndexWhere } from '../../support/first-index.js';
 import { oncePer } from '../../support/memoize.js';
-import { appendTo } from '../../support/multimap.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';
 import { childrenOf, nodesIn } from '../../support/syntax/walk.js';
@@ -77,7 +76,7 @@ export function changesKeptCode(before: Source, after: Source, changed: ChangedT
 
 const nodesByStart = oncePer((source: Source): ReadonlyMap<number, readonly TSESTree.Node[]> => {
   const nodes = new Map<number, TSESTree.Node[]>();
-  for (const node of nodesIn(source, source.ast)) appendTo(nodes, node.range[0], node);
+  for (const node of nodesIn(source, source.ast)) nodes.getOrInsert(node.range[0], []).push(node);
   return nodes;
 });
 

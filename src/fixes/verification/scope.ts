@@ -17,7 +17,6 @@ import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Proposal, Source } from '../candidate.js';
 import { hasFixProperty } from '../fix-properties.js';
-import { appendTo } from '../../support/multimap.js';
 
 /** The part of a file that is analysed again. */
 export interface VerificationScope {
@@ -45,7 +44,8 @@ type Place = TSESTree.Node | typeof TOP_LEVEL;
 const entryPointIndexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
   const entriesBy = (placesOf: (entry: EntryPoint) => Iterable<Place>) => {
     const byPlace = new Map<Place, EntryPoint[]>();
-    for (const entry of entryPoints) for (const place of placesOf(entry)) appendTo(byPlace, place, entry);
+    for (const entry of entryPoints)
+      for (const place of placesOf(entry)) byPlace.getOrInsert(place, []).push(entry);
     return byPlace;
   };
   const running = entriesBy(({ calls }) => calls);

@@ -5,7 +5,6 @@
  *   tail = tail.then(() => transact(record));             // a queue that keeps the rejection
  *   const producer = await (cached ??= connect());        // a cached promise that has rejected
  */
-import { appendTo } from '../../../support/multimap.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -46,7 +45,7 @@ export class BlockingWrites {
   note(state: State, value: Value, site: Site, { name }: SharedTarget): void {
     const write = this.#bySite.getOrInsertComputed(site, () => {
       const added: Write = { site, name, values: new Set(), times: new Set(), failures: new Set() };
-      appendTo(this.#byEntry, entrySiteOf(site), added);
+      this.#byEntry.getOrInsert(entrySiteOf(site), []).push(added);
       return added;
     });
     write.values.add(value);

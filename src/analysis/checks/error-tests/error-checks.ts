@@ -20,7 +20,6 @@
  *   });
  *   await tx.abort();
  */
-import { addTo } from '../../../support/multimap.js';
 import { variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { Fact, State } from '../../domain/state.js';
@@ -149,7 +148,8 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     if (test.op === '!' && test.args[0]) noteRethrowingSide(state, test.args[0], no, yes);
     const site = test.site ?? computedAt.get(test);
     const handler = state.errors.find(({ bit }) => bit === test.taint)?.origins[0]?.handler;
-    if (site && onlyThrows(interpreter, yes)) addTo(abortHandling.rethrowing, site.at, handler?.at);
+    if (site && onlyThrows(interpreter, yes))
+      abortHandling.rethrowing.getOrInsert(site.at, new Set()).add(handler?.at);
   };
 
   const recordOf = (question: Question, test: Term, site: Site): TestRecord => {

@@ -11,7 +11,6 @@
  */
 import { isTimeout } from '../../../taxonomy/index.js';
 import { profileOf } from '../../../clients/index.js';
-import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import { maskOf, rowsIn, without } from '../../domain/variants.js';
@@ -103,9 +102,9 @@ export const unguardedAbort: Check = ({ interpreter, report }) => {
     const { abort, error, recipient } = cause;
     if (!recipient) return;
 
-    if (isDropped(cause, exit)) addTo(droppingHandlers, abort, recipient);
-    else if (wasSubstituted(error)) addTo(recipientsOfSubstitute, abort, recipient);
-    else addTo(recipientsOfOriginal, abort, recipient);
+    if (isDropped(cause, exit)) droppingHandlers.getOrInsert(abort, new Set()).add(recipient);
+    else if (wasSubstituted(error)) recipientsOfSubstitute.getOrInsert(abort, new Set()).add(recipient);
+    else recipientsOfOriginal.getOrInsert(abort, new Set()).add(recipient);
   }
 
   function noteFailedAbort(cause: AbortCause, abortError: ErrorRecord, resultTaint: number): void {

@@ -11,7 +11,6 @@
  */
 import { profileOf, type ClientId } from '../../../clients/index.js';
 import { AUTO_COMMIT_KEY } from '../../../clients/java-methods.js';
-import { addTo } from '../../../support/multimap.js';
 import { reachable } from '../../domain/reachability.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { constantTextOf, type Value } from '../../domain/values.js';
@@ -141,7 +140,7 @@ export const autoCommit: Check = ({ interpreter, report }) => {
       for (const consumer of isChanged ? consumers.values() : []) consumer.isExempt = true;
 
       const polled = consumerPolledBy(callee, call);
-      if (polled) addTo(polledByEntry, entrySiteOf(call.site), polled);
+      if (polled) polledByEntry.getOrInsert(entrySiteOf(call.site), new Set()).add(polled);
     },
     called(call) {
       noteStart(call);

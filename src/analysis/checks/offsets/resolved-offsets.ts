@@ -2,7 +2,6 @@
  * Records the calls of `resolveOffset` that come before a commit or after an error. After one, the consumer
  * skips the input of an aborted transaction even if the handler throws.
  */
-import { addTo } from '../../../support/multimap.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { hasEnded, isActive } from '../../domain/sessions.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -39,7 +38,7 @@ export class ResolvedOffsets {
   noteResolve(call: ClientCall): void {
     const { state, site } = call.invocation;
     for (const origin of state.errors.flatMap(({ origins }) => origins)) {
-      addTo(this.#afterErrors, origin.site, site);
+      this.#afterErrors.getOrInsert(origin.site, new Set()).add(site);
     }
     // After an error or the end of a transaction, the call is not early.
     if (state.errors.length > 0 || state.sessions.some(hasEnded)) {

@@ -9,7 +9,6 @@ import { isWithin, type Site } from '../../domain/sites.js';
 import type { Exit, Interpreter } from '../../engine/interpreter.js';
 import { surfacedAtExit } from './exits.js';
 import type { Fates } from '../recovery/fates/fates.js';
-import { appendTo } from '../../../support/multimap.js';
 
 /**
  * Whether the abort's error has taken the place of this one in an outer handler. After
@@ -74,7 +73,7 @@ export class CleanUpAborts {
       // report.
       const isHandledLater = (): boolean =>
         reachesOtherCode && error.origins.every((origin) => fates.isReplacedLater(error, origin));
-      appendTo(this.#verdicts, error.abort, () => isHandled || isHandledLater());
+      this.#verdicts.getOrInsert(error.abort, []).push(() => isHandled || isHandledLater());
     }
   }
 

@@ -1,5 +1,4 @@
 /* Where a finding is reported: at the code that has to change. */
-import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
 import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import type { Interpreter } from '../../engine/interpreter.js';
@@ -106,7 +105,7 @@ export class Transactions {
   readonly #operations = new Map<Site | undefined, Set<Site>>();
 
   note({ begin, site }: OperationCall): void {
-    addTo(this.#operations, begin, site);
+    this.#operations.getOrInsert(begin, new Set()).add(site);
   }
 
   /**

@@ -1,7 +1,6 @@
 /*
  * Tells whether a value has to do with the records of a transaction, as `row.id` has after a send of `row`.
  */
-import { addTo } from '../../../support/multimap.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { structuralValueOf } from '../../domain/reachability.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -50,13 +49,13 @@ export class RecordSources {
     const { payload, session } = event;
     const { begin } = session;
     if (!begin || !payload || this.#payloads.get(begin)?.has(payload)) return;
-    addTo(this.#payloads, begin, payload);
+    this.#payloads.getOrInsert(begin, new Set()).add(payload);
 
     const body = bodyOf(interpreter.values, event);
     // `await encode(row)` leads back to `row`. But `await load(connection)` is not made from its connection.
     const encoded = partsOf(inputsOf(interpreter, body)).filter((part) => !interpreter.awaited.has(part));
     for (const part of [...partsOf(body), ...encoded]) {
-      if (isInputOf(entrySiteOf(begin), part)) addTo(this.#inputs, begin, part);
+      if (isInputOf(entrySiteOf(begin), part)) this.#inputs.getOrInsert(begin, new Set()).add(part);
     }
   }
 

@@ -1,5 +1,4 @@
 /* Records the calls and writes that follow each commit, and those that follow each failure. */
-import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import { structuralValueOf } from '../../domain/reachability.js';
 import { isWithin, type Site } from '../../domain/sites.js';
@@ -106,7 +105,7 @@ export class RecordedEffects {
     afterFailure: (origin: ErrorOrigin, error: ErrorRecord) => FailureEffect | undefined,
   ): void {
     const remember = (effect: FailureEffect): void => {
-      for (const call of site?.chain ?? []) addTo(this.#insideCalls, call, effect);
+      for (const call of site?.chain ?? []) this.#insideCalls.getOrInsert(call, new Set()).add(effect);
     };
     if (state.isOnSuccessPath && site) this.#usualSites.add(site);
     for (const begin of committedBeginsOf(state)) {

@@ -7,7 +7,6 @@
  * must recover, so `false` means "carry on". results/notes/heeded-statuses.ts finds callers that recover
  * anyway.
  */
-import { appendTo } from '../../../support/multimap.js';
 import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { errorNamedIn } from '../../domain/named-tests.js';
@@ -37,7 +36,7 @@ export class ListedFatalErrors {
     for (const origin of soleError(state)?.origins ?? []) {
       const { handler, doubt } = origin;
       if (handler && isWithin(site, handler) && (!doubt || state.facts.some(namesFatalError))) {
-        appendTo(this.#escalated, handler, origin);
+        this.#escalated.getOrInsert(handler, []).push(origin);
       }
     }
   }

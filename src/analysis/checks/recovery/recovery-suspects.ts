@@ -21,7 +21,6 @@ import type { Fates } from './fates/fates.js';
 import { isUnrecovered } from './fates/fate.js';
 import { Recoveries, type Recovered, type Recovery } from './fates/recoveries.js';
 import { StoredTests } from './stored-tests.js';
-import { addTo } from '../../../support/multimap.js';
 import { BypassedHandlers } from './fates/bypassed-handlers.js';
 import { KeptErrors, type Kept } from './kept-errors.js';
 import { oncePer } from '../../../support/memoize.js';
@@ -189,7 +188,7 @@ class Suspects {
     const error = soleError(state);
     const unknown = error?.table ? unknownVariants(error.table) : 0n;
     for (const { site, mask, handler } of error?.origins ?? []) {
-      if (overlap(mask, unknown)) addTo(this.#branching, site, handler);
+      if (overlap(mask, unknown)) this.#branching.getOrInsert(site, new Set()).add(handler);
     }
   };
 

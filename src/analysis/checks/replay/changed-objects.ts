@@ -6,7 +6,6 @@
 import { reachableFrom } from '../../../support/work-list.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
-import { addTo } from '../../../support/multimap.js';
 import { hasWrites } from '../../engine/calls/skipped-effects.js';
 import type { Location } from '../../ir/instructions.js';
 import type { Observer } from '../../kafka/events.js';
@@ -98,7 +97,8 @@ export class UnknownChanges {
 
   #add(changes: Map<Site, Set<Value>>, { errors }: State, objects: readonly Value[]): void {
     for (const { site } of errors.flatMap(({ origins }) => origins)) {
-      for (const object of objects) if (object.kind !== 'constant') addTo(changes, site, object);
+      for (const object of objects)
+        if (object.kind !== 'constant') changes.getOrInsert(site, new Set()).add(object);
     }
   }
 
@@ -117,7 +117,7 @@ export class UnknownChanges {
 
     // The key lists the constant arguments, looking 1 level into objects: `job.set({ state: 'failed' })`.
     const key = constantsIn(args.map((arg) => structuralValueOf(interpreter.values, state, arg, 1))).join();
-    if (state.isOnSuccessPath) addTo(this.#onSuccessPath, site.at, key);
+    if (state.isOnSuccessPath) this.#onSuccessPath.getOrInsert(site.at, new Set()).add(key);
     if (this.#onSuccessPath.get(site.at)?.has(key)) return;
 
     this.#add(this.#likelyChanged, state, ownersOf(receiver));

@@ -7,7 +7,6 @@
  * That call must have unchanged inputs, make its records from them, and be due to the failure. It then does
  * not matter how the publisher encodes, groups, validates or locks.
  */
-import { addTo } from '../../../support/multimap.js';
 import { nestingOf, DoubtReason, type Doubt } from '../../domain/doubts.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
 import { structuralValueOf } from '../../domain/reachability.js';
@@ -128,7 +127,7 @@ export class Repetitions {
       },
       awaited: (_state, value, { site }) => {
         if (nameIn(value, 'element') !== undefined && !isModelCode(site.at)) {
-          addTo(this.#streamed, site.caller, value);
+          this.#streamed.getOrInsert(site.caller, new Set()).add(value);
         }
       },
     };
@@ -137,7 +136,8 @@ export class Repetitions {
   noteOperation(event: OperationEvent): void {
     const { operation, call, site, invocation, state, payload } = event;
     this.#checkpoints.noteOperation(event);
-    for (const text of payload ? stringsSentBy(event) : []) addTo(this.#strings, call.begin, text);
+    for (const text of payload ? stringsSentBy(event) : [])
+      this.#strings.getOrInsert(call.begin, new Set()).add(text);
     if (operation !== 'commit') return;
     const commit = { frame: invocation.frame, heap: state.snapshot(), begin: call.begin };
     this.#commits.set(call, commit).set(site, commit);

@@ -3,7 +3,6 @@
  *
  *   catch { for (const page of pagesOf(messages)) await tx.send({ topic, messages: page }); }
  */
-import { addTo } from '../../../support/multimap.js';
 import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -27,7 +26,7 @@ export class FurtherSends {
     if (!state.isOnSuccessPath) return;
     const earlier = this.#successPathPayloads.get(site.at);
     if (session.payloads.some((sent) => earlier?.has(sent))) this.#repeatedCalls.add(site.at);
-    addTo(this.#successPathPayloads, site.at, payload);
+    this.#successPathPayloads.getOrInsert(site.at, new Set()).add(payload);
     this.#onSuccessPath.add(site);
   }
 

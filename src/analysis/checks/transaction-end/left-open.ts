@@ -13,7 +13,6 @@
  *   await tx.commit();
  */
 import type { Operation } from '../../../taxonomy/index.js';
-import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord } from '../../domain/errors.js';
 import { reachable } from '../../domain/reachability.js';
 import type { Session } from '../../domain/sessions.js';
@@ -151,7 +150,7 @@ export const leftOpen: Check = ({ interpreter, report, fates }) => {
       const { state, site, operation, session, producer, call, method, invocation } = event;
       transactions.note(call);
       owned.noteOperation(event);
-      if (!session.begin) addTo(operationsWithoutBegin, producer, operation);
+      if (!session.begin) operationsWithoutBegin.getOrInsert(producer, new Set()).add(operation);
       else if (operation === 'abort') abortedAfterBegin.add(producer);
       if (operation !== 'begin') return;
 

@@ -11,7 +11,6 @@
  * runs, and does not go into its records. It makes no difference whether the object comes from a library,
  * another module or an injection.
  */
-import { addTo } from '../../../support/multimap.js';
 import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
 import {
   fieldNameOf,
@@ -84,9 +83,9 @@ export class ReleasedWaits {
     // `await users.findById(id)` only reads, even if `user.save()` follows.
     if (looksLikeReading(methodNameOf(callee))) return;
     this.#callees.set(site, callee);
-    addTo(this.#waits, site, site);
+    this.#waits.getOrInsert(site, new Set()).add(site);
     const object = callee && objectOf(callee);
-    if (object) addTo(this.#waits, object, site);
+    if (object) this.#waits.getOrInsert(object, new Set()).add(site);
   }
 
   /** Records a test before a transaction. A call whose result it reads may have tried to take a lock. */
@@ -137,7 +136,7 @@ export class ReleasedWaits {
     for (const key of [objectOf(callee), ...awaits]) {
       for (const wait of this.#waits.get(key) ?? []) {
         const isRelease = this.#claims.has(wait) || (mayRelease(call) && this.#callees.get(wait) !== callee);
-        if (isRelease) addTo(this.#releases, wait, site);
+        if (isRelease) this.#releases.getOrInsert(wait, new Set()).add(site);
       }
     }
   }

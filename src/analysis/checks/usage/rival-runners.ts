@@ -12,7 +12,6 @@
  *   const orders = runnerWithId('orders-0');
  *   const payments = runnerWithId('payments-0');
  */
-import { appendTo } from '../../../support/multimap.js';
 import { contentsOf } from '../../domain/heap.js';
 import { structuralValueOf } from '../../domain/reachability.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -110,7 +109,7 @@ export const rivalRunners: Check = ({ interpreter, report }) => {
     },
     calledUnknown(callee, { site }) {
       const [runner] = callee.kind === 'term' && fieldNameOf(callee) === 'close' ? callee.args : [];
-      if (isRunner(runner)) appendTo(closers, runner, entrySiteOf(site));
+      if (isRunner(runner)) closers.getOrInsert(runner, []).push(entrySiteOf(site));
     },
     operation({ operation, runner, producer, site, state }) {
       if (operation !== 'begin' || !isRunner(runner)) return;

@@ -7,7 +7,6 @@
  *
  * Neither holds for `if (!isConnected) { await producer.connect(); isConnected = true; }`.
  */
-import { addTo, appendTo } from '../../../support/multimap.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type Fact, type State } from '../../domain/state.js';
 import { Flag, hasFlag, partsOf, type Value } from '../../domain/values.js';
@@ -48,7 +47,7 @@ export class SharedFlags {
   constructor(private readonly interpreter: Interpreter) {}
 
   noteRead(name: string): void {
-    addTo(this.#read, this.interpreter.entry, name);
+    this.#read.getOrInsert(this.interpreter.entry, new Set()).add(name);
   }
 
   /** Whether the running entry point has read a location. An element of a collection has no name. */
@@ -58,7 +57,7 @@ export class SharedFlags {
 
   noteUse(site: Site): void {
     const { entry } = this.interpreter;
-    if (!this.#uses.get(entry)?.includes(site)) appendTo(this.#uses, entry, site);
+    if (!this.#uses.get(entry)?.includes(site)) this.#uses.getOrInsert(entry, []).push(site);
   }
 
   /** Records a begin, or a middleware's call of `next()`. */

@@ -8,7 +8,6 @@
  * Handlers that exclude each other do not count, as in `if (mode === 'orders') … else …`. Nor does one that
  * is started after another has been stopped.
  */
-import { appendTo } from '../../../support/multimap.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
 import { newMark, type Fact } from '../../domain/state.js';
 import { stops } from '../../domain/stopping-methods.js';
@@ -64,8 +63,9 @@ export class SimultaneousHandlers {
     this.#starts.push(start);
     state.marks |= RUNNING;
     for (const arg of args) {
-      for (const handler of state.get(arg)?.fields.values() ?? []) appendTo(this.#ofHandler, handler, start);
-      appendTo(this.#ofHandler, arg, start);
+      for (const handler of state.get(arg)?.fields.values() ?? [])
+        this.#ofHandler.getOrInsert(handler, []).push(start);
+      this.#ofHandler.getOrInsert(arg, []).push(start);
     }
   }
 

@@ -2,7 +2,6 @@
  * Tells `await takeTurn()` from `await loadRows()`. The engine skips both, since neither uses Kafka. They are
  * executed here, and only if a report depends on whether they wait for other code.
  */
-import { addTo } from '../../../support/multimap.js';
 import {
   looksLikeClaim,
   looksLikeLock,
@@ -74,7 +73,7 @@ export class SkippedHelpers {
   noteWait(state: State, promise: Value, site: Site): void {
     const helper = this.#calls.get(ownersOf(promise).find((owner) => !isCallResult(owner)));
     if (helper?.mayLock) this.noteLockByName({ ...helper.call, state });
-    else if (helper) addTo(this.#awaitedBy, entrySiteOf(site), helper);
+    else if (helper) this.#awaitedBy.getOrInsert(entrySiteOf(site), new Set()).add(helper);
   }
 
   /** The first call of a helper that an entry point has awaited, and that may be a lock. */

@@ -5,7 +5,6 @@
  *   queue.on('error', () => process.exit(1));
  *   channel.on('close', () => process.exit(1));
  */
-import { appendTo } from '../../../support/multimap.js';
 import { constantTextOf, libraryNameOf, untyped, type Value } from '../../domain/values.js';
 import { nodesOf } from '../../project/references.js';
 import type { Interpreter, Invocation } from '../interpreter.js';
@@ -17,7 +16,7 @@ const listeningCalls = runState(() => new Map<Value, Invocation[]>());
 /** Records a call such as `emitter.on(event, listener)`. */
 export function noteListener(interpreter: Interpreter, call: Invocation): void {
   const isOfLibrary = libraryNameOf(call.receiver) !== undefined;
-  if (isOfLibrary) appendTo(listeningCalls(interpreter), untyped(call.receiver), call);
+  if (isOfLibrary) listeningCalls(interpreter).getOrInsert(untyped(call.receiver), []).push(call);
 }
 
 function mayAct(interpreter: Interpreter, { code, frame, site }: Invocation): boolean {

@@ -1,6 +1,5 @@
 /* Relates what a second attempt computes to what the first one did, so that their records can be compared. */
 import { oncePer } from '../../../support/memoize.js';
-import { addTo } from '../../../support/multimap.js';
 import { has, Status } from '../../domain/errors.js';
 import { encloses } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -32,7 +31,7 @@ const skippedCallbacks = runState(() => new Map<Value, Set<IrFunction>>());
  */
 export function skipsCallback(interpreter: Interpreter, state: State, items: Value, fn: IrFunction): boolean {
   if (!state.hasTransactionOrError) {
-    addTo(skippedCallbacks(interpreter), items, fn);
+    skippedCallbacks(interpreter).getOrInsert(items, new Set()).add(fn);
     return true;
   }
   return (

@@ -9,7 +9,6 @@
  * Records that are taken from it after an error are new ones, so sending them is no resend. The exception is
  * a handler that has put the old records back.
  */
-import { addTo } from '../../../support/multimap.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { newStatus, type ErrorOrigin } from '../../domain/errors.js';
 import { isEmptyCollection, opened, type HeapObject } from '../../domain/heap.js';
@@ -46,7 +45,7 @@ export const isTakenFrom = (interpreter: Interpreter, collection: Value): boolea
  * `copy`.
  */
 export function asCopyOf(interpreter: Interpreter, source: Value, copy: Value): Value {
-  addTo(copies(interpreter), source, copy);
+  copies(interpreter).getOrInsert(source, new Set()).add(copy);
   return copy;
 }
 

@@ -2,7 +2,6 @@
  * Follows dependency injection. A function that receives a publisher is executed whatever its file imports,
  * and so is every function of that file that mentions one of the publisher's methods.
  */
-import { appendTo } from '../../../support/multimap.js';
 import { MAX_SEARCHED_PARTS } from '../../coverage-limits.js';
 import { capturedCells } from '../../domain/reachability.js';
 import type { State } from '../../domain/state.js';
@@ -96,7 +95,7 @@ export function transactingPartsOf(
     }
     const parts = partsOf(interpreter, state, value).filter(([, part]) => part.kind !== 'constant');
     for (const [name, part] of parts) {
-      appendTo(holders, part, { name, holder: value });
+      holders.getOrInsert(part, []).push({ name, holder: value });
     }
     return parts.map(([, part]) => part);
   });

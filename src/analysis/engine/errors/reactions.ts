@@ -3,7 +3,6 @@
  * value. An effect that occurs only on paths with an error is a reaction: it may recover from the failure or
  * report it.
  */
-import { addTo } from '../../../support/multimap.js';
 import { joinReactions, MAX_REACTIONS, type ErrorOrigin, type Reaction } from '../../domain/errors.js';
 import { structuralValueOf } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
@@ -47,7 +46,9 @@ export function noteStatusOfHandler(
   for (const { bit, origins } of state.errors) {
     if (!(bit & errors)) continue;
     for (const { handler } of origins) {
-      addTo(statusesOf(interpreter), handler?.at, describe(interpreter, state, value));
+      statusesOf(interpreter)
+        .getOrInsert(handler?.at, new Set())
+        .add(describe(interpreter, state, value));
     }
   }
 }

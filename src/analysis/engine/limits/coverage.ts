@@ -1,5 +1,4 @@
 /* Records what each entry point reaches, and leaves out the entry points that a run was told to skip. */
-import { addTo } from '../../../support/multimap.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import type { VariantTable } from '../../domain/variants.js';
@@ -100,7 +99,7 @@ export class Coverage {
   }
 
   noteOmission(omission: EntryOmission, at = this.#current.at): void {
-    addTo(this.omissions, at, omission);
+    this.omissions.getOrInsert(at, new Set()).add(omission);
   }
 
   /** Whether an entry point has a gap, or the top level whose state it starts from. */

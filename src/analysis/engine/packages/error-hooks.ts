@@ -2,7 +2,6 @@
  * Records where an installed package passes an error that it has caught to a function of the project: a
  * callback such as `onError`, or an override. That function then decides whether the error is swallowed.
  */
-import { appendTo } from '../../../support/multimap.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import { reachable } from '../../domain/reachability.js';
 import { isWithin, type Site } from '../../domain/sites.js';
@@ -56,7 +55,7 @@ export function noteErrorHook(interpreter: Interpreter, callee: Value, call: Inv
   const passed = errorsIn(interpreter, state, args);
   for (const origin of state.errors.flatMap(({ bit, origins }) => (bit & passed ? origins : []))) {
     if (origin.handler && isWithin(site, origin.handler)) {
-      appendTo(hookCalls(interpreter), origin.handler, { origin, hook });
+      hookCalls(interpreter).getOrInsert(origin.handler, []).push({ origin, hook });
     }
   }
 }

@@ -14,7 +14,6 @@ import type { Interpreter } from '../interpreter.js';
 import { equals, isMissing } from '../operators.js';
 import { asErrorClass } from '../calls/results.js';
 import { noteRows } from './tables.js';
-import { appendTo } from '../../../support/multimap.js';
 
 export interface LookUpRow {
   /** Whether the error selects this row. */
@@ -161,7 +160,7 @@ export function lookUpByError(
   const byValue = new Map<Value, LookUpRow[]>();
   let taint = 0;
   for (const row of rows) {
-    appendTo(byValue, row.value, row);
+    byValue.getOrInsert(row.value, []).push(row);
     taint |= row.test.taint;
   }
   noteRows(interpreter, [...byValue.keys()]);

@@ -7,7 +7,6 @@
  * The code behind such a call is unknown, so only the later use of its result shows that it is a producer.
  * One run finds those calls. In the next they give a client's value, like kafkajs's `kafka.producer()`.
  */
-import { addTo } from '../../../support/multimap.js';
 import { newSession } from '../../domain/sessions.js';
 import type { Site } from '../../domain/sites.js';
 import { returning, type Outcome, type State } from '../../domain/state.js';
@@ -105,7 +104,7 @@ export class JavaProducers {
     // The earlier run had no client errors, so it has not seen a handler make a replacement.
     const isFactory = this.assumed.get(call.site.at) === FACTORY || this.#knownFactories.has(callee);
     if (!isFactory) {
-      addTo(this.#calls, callee, call.site.at);
+      this.#calls.getOrInsert(callee, new Set()).add(call.site.at);
       return undefined;
     }
 

@@ -4,7 +4,6 @@
  *
  *   while (true) await publish({ host, at: Date.now() }).catch(replaceProducer);
  */
-import { addTo } from '../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
 import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
@@ -105,15 +104,15 @@ export function periodicSends(interpreter: Interpreter): Observer {
     },
     created({ state, previous }) {
       if (!state.isOnSuccessPath || previous?.phase !== 'committed') return;
-      for (const earlier of previous.payloads) addTo(committed, previous.begin, earlier);
+      for (const earlier of previous.payloads) committed.getOrInsert(previous.begin, new Set()).add(earlier);
     },
     operation(event) {
       const { state, site, operation, session, payload } = event;
       if (!state.isOnSuccessPath) return;
-      if (payload) addTo(sent, site, payload);
+      if (payload) sent.getOrInsert(site, new Set()).add(payload);
       if (payload) for (const fn of recursionsAt(event)) recursions.add(fn);
       if (operation === 'begin' && session.phase === 'committed') {
-        for (const earlier of session.payloads) addTo(committed, site, earlier);
+        for (const earlier of session.payloads) committed.getOrInsert(site, new Set()).add(earlier);
       }
     },
   };

@@ -2,7 +2,6 @@
  * Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder
  * changes no state, so that the run is the one that the rules see.
  */
-import { appendTo } from '../../../support/multimap.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../../support/syntax/estree.js';
 import { userSite } from '../../checks/queries/report-sites.js';
 import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
@@ -143,7 +142,7 @@ function transactionsOf(
   };
 
   const groups = new Map<string, OperationCall[]>();
-  for (const call of operations) appendTo(groups, transactionKeyOf(call.site, call.begin), call);
+  for (const call of operations) groups.getOrInsert(transactionKeyOf(call.site, call.begin), []).push(call);
 
   const recorded = [...recording.stops.values()];
   return [...groups].flatMap(([key, group]): ExplainedTransaction[] => {

@@ -1,5 +1,4 @@
 /* Finds the tests at which all errors take the same side, so that the other side is never analysed. */
-import { appendTo } from '../../../support/multimap.js';
 import type { ErrorOrigin } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import { Flag, hasFlag } from '../../domain/values.js';
@@ -25,13 +24,13 @@ export function oneSidedTests(
       if (!isBranch) return;
       for (const { bit, table, origins } of state.errors) {
         // Only the errors of a Kafka operation have a `table`. `bit & taint`: the test reads that error.
-        if (table && bit & taint) for (const origin of origins) appendTo(errorTests, site, origin);
+        if (table && bit & taint) for (const origin of origins) errorTests.getOrInsert(site, []).push(origin);
       }
     },
     branched({ errors }, test, { at }, site) {
       if (test.kind !== 'constant' || !hasFlag(test, Flag.Numeric) || isModelCode(at)) return;
       for (const { table, origins } of errors) {
-        if (table) for (const origin of origins) appendTo(constantTests, site, origin);
+        if (table) for (const origin of origins) constantTests.getOrInsert(site, []).push(origin);
       }
     },
     finish() {

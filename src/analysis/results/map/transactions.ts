@@ -14,7 +14,6 @@
  * and reaches its limits sooner, so the findings are those of the first run, the one that the rules see. The
  * two runs share no `Site` objects, so a finding's call is looked up by its place in the source (`siteKey`).
  */
-import { appendTo } from '../../../support/multimap.js';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { onceByKey } from '../../../support/memoize.js';
 import type { CheckReport } from '../../checks/check.js';
@@ -124,16 +123,16 @@ class Transactions {
     this.#textOf = onceByKey((file: string) =>
       file === linted.file ? linted.text : (readSource(file) ?? ''),
     );
-    for (const call of recorder.operations) appendTo(this.#calls, siteKey(call.site), call);
+    for (const call of recorder.operations) this.#calls.getOrInsert(siteKey(call.site), []).push(call);
 
     const trees = new Map<Handling, TimelineNode[]>();
     for (const { origin, client, tree } of recorder.groups) {
       if (origin.call) {
-        appendTo(trees, this.#handlingOf(origin.call), tree);
+        trees.getOrInsert(this.#handlingOf(origin.call), []).push(tree);
       } else if (client && !origin.commit) {
         // An error of the application itself, before the commit
         const group = this.#group('transaction', client, origin.begin, origin.site);
-        appendTo(trees, group.applicationErrors, tree);
+        trees.getOrInsert(group.applicationErrors, []).push(tree);
       }
     }
     for (const [{ timelines }, all] of trees) timelines.push(...timelinesUnder(all, this.#positionOf));

@@ -19,7 +19,6 @@ import { dependenciesIn, manifestIn, packageFolderOf } from '../../project/resol
 import { mayBeImported } from '../../project/package-index.js';
 import { resolveSpecifier } from '../../project/resolution/resolver.js';
 import { dependenciesOf } from '../../selection/transaction-files.js';
-import { appendTo } from '../../../support/multimap.js';
 import { reachableFrom } from '../../../support/work-list.js';
 import { locationKey } from '../line-key.js';
 import { isCommonName } from '../../selection/names/common-names.js';
@@ -229,7 +228,7 @@ export function unfollowedCalls(
   const targets = targetsOf(files, begins);
   const placesByName = new Map<string, Location[]>();
   for (const { at, caller } of targets) {
-    if (caller !== undefined) appendTo(placesByName, caller, at);
+    if (caller !== undefined) placesByName.getOrInsert(caller, []).push(at);
   }
   // The search below adds each name that another file declares too.
   const ambiguous = new Set(ambiguousNamesOf(files, begins, targets));

@@ -5,7 +5,6 @@
  *
  * An abort that only a later error leads to does not count, if the records are committed otherwise.
  */
-import { addTo } from '../../../support/multimap.js';
 import type { Site } from '../../domain/sites.js';
 import type { Term } from '../../domain/values.js';
 import type { Observer } from '../../kafka/events.js';
@@ -18,7 +17,7 @@ export function recordAbortedSends(abortedSends: Set<Site>): Observer {
 
   return {
     operation({ operation, payload, site, session, state }) {
-      if (operation === 'send' && payload) addTo(sendsByPayload, payload, site);
+      if (operation === 'send' && payload) sendsByPayload.getOrInsert(payload, new Set()).add(site);
       if (operation !== 'commit' && operation !== 'abort') return;
 
       const ifAborted = state.errors.length > 0 ? aborted : abortedWithoutError;

@@ -1,5 +1,4 @@
 /* Records the operations that a run reaches, and the entry points from which it reaches them. */
-import { addTo } from '../../../support/multimap.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import type { OperationCall } from '../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../domain/sites.js';
@@ -63,12 +62,12 @@ export const recordOperations = (records: OperationRecords): Observer => ({
       records.producerOwners.set(site, packageHolding(interpreter, call.producer, invocation));
       if (state.pending.some((other) => other.call.begin)) records.parallelBegins.add(site);
     } else if (call.begin) {
-      addTo(records.continued, call.begin, operation);
+      records.continued.getOrInsert(call.begin, new Set()).add(operation);
     }
   },
   // Platformatic's `cancel()` is no operation, but it ends a transaction as an abort does.
   called({ method, producer, invocation }) {
     const begin = method.role === 'local-end' ? invocation.state.sessionOf(producer)?.begin : undefined;
-    if (begin) addTo(records.continued, begin, 'abort');
+    if (begin) records.continued.getOrInsert(begin, new Set()).add('abort');
   },
 });

@@ -3,7 +3,6 @@
  * import graph, and so not on which files are linted, or in which order.
  */
 import { oncePer } from '../../../support/memoize.js';
-import { appendTo } from '../../../support/multimap.js';
 import { MAX_SEARCHED_FILES } from '../../coverage-limits.js';
 import { perProject } from '../../project/snapshot.js';
 import { sourcesNear } from '../../project/package-index.js';
@@ -23,7 +22,7 @@ function distancesOf(files: readonly string[], root: string): Map<string, number
   reachableFrom(files, (file) => {
     if (isTransactionFile(file, root) || importsClient(file, root)) distances.set(file, 1);
     const dependencies = dependenciesOf(file, root).filter((next) => reachesKafka(next, root));
-    for (const dependency of dependencies) appendTo(importers, dependency, file);
+    for (const dependency of dependencies) importers.getOrInsert(dependency, []).push(file);
     return dependencies;
   });
 

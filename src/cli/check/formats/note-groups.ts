@@ -1,5 +1,4 @@
 /* Groups the notes that have one cause, so that the terminal prints each cause once. */
-import { appendTo } from '../../../support/multimap.js';
 import { notePlace, type Note } from '../result.js';
 
 const MAX_PLACES = 5;
@@ -23,7 +22,7 @@ function placeWithDetails(note: Note, printed: string): string {
 
 export function noteGroups(notes: readonly Note[]): NoteGroup[] {
   const byCause = new Map<string, Note[]>();
-  for (const note of notes) appendTo(byCause, note.message.replace(DETAIL, ''), note);
+  for (const note of notes) byCause.getOrInsert(note.message.replace(DETAIL, ''), []).push(note);
   return Array.from(byCause.values(), (group) => {
     const message = group[0]?.message ?? '';
     const places = group.slice(0, MAX_PLACES).map((note) => placeWithDetails(note, message));

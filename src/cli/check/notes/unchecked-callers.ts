@@ -2,7 +2,6 @@
 import type { FileLine } from '../../../analysis/explanation.js';
 import type { Concern, UncheckedCall, UnreachedCall } from '../../../analysis/result.js';
 import { lineKeyOf } from '../../../analysis/results/line-key.js';
-import { appendTo } from '../../../support/multimap.js';
 import type { Cause } from '../../../analysis/results/notes/unchecked-causes.js';
 
 const NO_REPEAT = 'Make sure that a call is not repeated after a failed commit.';
@@ -49,7 +48,7 @@ function groupsOf<Call extends UncheckedCall>(
 ): { readonly first: Call; readonly at: FileLine; readonly places: string[] }[] {
   const groups = new Map<string, Call[]>();
   for (const call of calls.filter(({ at }) => files.has(at.file))) {
-    appendTo(groups, `${lineKeyOf(call.callee?.at ?? call.at)} ${CHECKS[call.concern]}`, call);
+    groups.getOrInsert(`${lineKeyOf(call.callee?.at ?? call.at)} ${CHECKS[call.concern]}`, []).push(call);
   }
   return [...groups.values()].flatMap((group) => {
     const [first] = group;

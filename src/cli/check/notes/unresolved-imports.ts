@@ -20,7 +20,6 @@ import type { Begin } from '../../../analysis/result.js';
 import { isClientPackage } from '../../../clients/packages.js';
 import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
 import { onceByKey } from '../../../support/memoize.js';
-import { addTo, appendTo } from '../../../support/multimap.js';
 import { contextOf } from '../../source-file.js';
 import { lineOfImport, type RunFile } from '../run-file.js';
 import { UNCHECKED, type Note } from '../result.js';
@@ -38,7 +37,7 @@ interface Publisher {
 function publishersIn(begins: readonly Begin[], root: string): Publisher[] {
   const functions = new Map(begins.map(({ entry }) => [entry.file, new Set<string>()]));
   for (const { at, caller } of begins.flatMap(({ calls }) => calls)) {
-    if (caller !== undefined) addTo(functions, at.file, caller);
+    if (caller !== undefined) functions.getOrInsert(at.file, new Set()).add(caller);
   }
   return [...functions]
     .filter(([file]) => isOwnPath(file, root))
@@ -117,7 +116,7 @@ export function unresolvedImportNotes(places: readonly RunFile[], begins: readon
       );
       if (hidesCaller && !findWrapper(settings, specifier, file, contextOf(source).cwd)) {
         const alias = splitSpecifier(specifier)?.name ?? specifier.replace(/\/.*/, '');
-        appendTo(byAlias, alias, { place, specifier, target });
+        byAlias.getOrInsert(alias, []).push({ place, specifier, target });
       }
     }
   }

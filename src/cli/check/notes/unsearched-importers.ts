@@ -4,7 +4,6 @@ import { MAX_INDEXED_FILES, MAX_SEARCHED_FILES } from '../../../analysis/coverag
 import { isIndexed } from '../../../analysis/project/package-index.js';
 import { packageFolderOf } from '../../../analysis/project/resolution/manifest.js';
 import { unsearchedImportersOf } from '../../../analysis/selection/injection/search-limit.js';
-import { appendTo } from '../../../support/multimap.js';
 import { relativePath } from '../../../support/relative-path.js';
 import type { RunFile } from '../run-file.js';
 import { UNCHECKED, type Note } from '../result.js';
@@ -14,7 +13,7 @@ export function unsearchedImporterNotes(places: readonly RunFile[]): Note[] {
   const byPackage = new Map<string, RunFile[]>();
   const cut = places.filter(({ file, root }) => unsearchedImportersOf(file, root).size > 0);
   for (const place of cut.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    appendTo(byPackage, packageFolderOf(dirname(place.file), place.root), place);
+    byPackage.getOrInsert(packageFolderOf(dirname(place.file), place.root), []).push(place);
   }
   return [...byPackage.values()].flatMap((all) =>
     all.slice(0, 1).map(({ name, file, root, source }): Note => {

@@ -4,7 +4,6 @@
  * is a signal. `this.batch = []`, `failures++` and `lastRun = Date.now()` do not say that the producer is
  * broken.
  */
-import { appendTo } from '../../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
 import { isEmptyCollection } from '../../../domain/heap.js';
 import { sharedAddresses } from '../../../domain/reachability.js';
@@ -79,7 +78,7 @@ export class FailureSignals implements Observer {
   #noteReturn({ state, site }: Exit): void {
     const isSuccess = state.errors.length === 0 && state.sessions.some(({ phase }) => phase === 'committed');
     const signals = isSuccess || state.errors.length > 0 ? signalsIn(state) : [];
-    for (const error of state.errors) appendTo(this.#afterError, error, signals);
+    for (const error of state.errors) this.#afterError.getOrInsert(error, []).push(signals);
     if (!isSuccess) return;
 
     const common = this.#signalsOfSuccess
@@ -108,7 +107,7 @@ export class FailureSignals implements Observer {
           (this.#handledConditionally.get(origin.site) ?? 0n) | origin.mask,
         );
       } else if (has(error, Status.Surfaced) && has(error, Status.Caught)) {
-        appendTo(this.#passedOn, origin.site, origin);
+        this.#passedOn.getOrInsert(origin.site, []).push(origin);
       }
     }
   };

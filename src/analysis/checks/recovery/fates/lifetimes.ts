@@ -2,7 +2,6 @@
  * Tells whether a call can follow the one that has failed, and whether its producer outlives it. A broken
  * producer that nobody uses again needs no recovery, so endings.ts and kept-errors.ts ask here first.
  */
-import { addTo } from '../../../../support/multimap.js';
 import type { ErrorRecord } from '../../../domain/errors.js';
 import { contentsOf } from '../../../domain/heap.js';
 import type { Value } from '../../../domain/values.js';
@@ -44,7 +43,8 @@ export class Lifetimes implements Observer {
   };
 
   readonly operation = ({ operation, producer }: OperationEvent): void => {
-    if (operation !== 'close') addTo(this.#users, producer, this.interpreter.coverage.current);
+    if (operation !== 'close')
+      this.#users.getOrInsert(producer, new Set()).add(this.interpreter.coverage.current);
   };
 
   /**

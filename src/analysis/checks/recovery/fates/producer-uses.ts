@@ -3,7 +3,6 @@
  * next call. For that, the engine calls an entry point a second time from the state that a failure has left.
  * next-uses.ts compares the recorded uses, and its header has an example.
  */
-import { appendTo } from '../../../../support/multimap.js';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
 import { withBranch, type RecoveryBranch } from '../../../domain/recovery-branches.js';
 import { reachable } from '../../../domain/reachability.js';
@@ -90,7 +89,7 @@ export class ProducerUses {
     const branches = state.recoveryBranches;
     const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
     for (const origin of error.origins) {
-      appendTo(this.#byOperation, origin.site, {
+      this.#byOperation.getOrInsert(origin.site, []).push({
         kind,
         site,
         error,

@@ -7,7 +7,6 @@
  *   await producer.connect();
  *   isHealthy = true;
  */
-import { addTo } from '../../../../support/multimap.js';
 import type { ErrorOrigin } from '../../../domain/errors.js';
 import { entrySiteOf, type Site } from '../../../domain/sites.js';
 import type { State } from '../../../domain/state.js';
@@ -29,7 +28,8 @@ export class ReadinessFlags implements Observer {
   readonly storedShared = ({ isOnSuccessPath, sessions, errors }: State, value: Value, store: Site): void => {
     if (value.kind !== 'constant' || sessions.some(({ begin }) => begin)) return;
     if (isOnSuccessPath) this.#onSuccessPath.add(store);
-    for (const { site } of errors.flatMap(({ origins }) => origins)) addTo(this.#afterFailure, site, store);
+    for (const { site } of errors.flatMap(({ origins }) => origins))
+      this.#afterFailure.getOrInsert(site, new Set()).add(store);
   };
 
   /** The write of a flag that follows a connect (`init`), is skipped if that fails, and is tested later. */

@@ -14,7 +14,6 @@ import { creationSiteOf, type Value } from '../../../domain/values.js';
 import type { Interpreter } from '../../../engine/interpreter.js';
 import type { Location } from '../../../ir/instructions.js';
 import type { ClientCall } from '../../../kafka/events.js';
-import { addTo } from '../../../../support/multimap.js';
 
 export class Reconnects {
   /** For each exported entry point, the producers that it connects and has not created. */
@@ -34,7 +33,8 @@ export class Reconnects {
     const creation = creationSiteOf(producer);
     const entry = entrySiteOf(site);
     // A producer that the function creates itself is a new one on each call.
-    if (creation && entrySiteOf(creation) !== entry) addTo(this.#producers, entry, producer);
+    if (creation && entrySiteOf(creation) !== entry)
+      this.#producers.getOrInsert(entry, new Set()).add(producer);
   };
 
   /** The error with its close turned into a reconnect, if the next call makes one. Otherwise unchanged. */

@@ -4,7 +4,6 @@
  *
  *   catch (error) { await tx.abort().catch(() => process.exit(1)); throw error; }
  */
-import { appendTo } from '../../../../support/multimap.js';
 import {
   has,
   MAX_REACTIONS,
@@ -50,8 +49,8 @@ export class RefusedAborts implements Observer {
     for (const error of errors) {
       if (error === abortError || has(error, Status.Restarted)) continue;
       for (const origin of error.origins) {
-        if (abortError) appendTo(this.#refusals, origin.site, { error, origin, abortError, exit });
-        else if (error.abort) appendTo(this.#aborted, error.abort, origin);
+        if (abortError) this.#refusals.getOrInsert(origin.site, []).push({ error, origin, abortError, exit });
+        else if (error.abort) this.#aborted.getOrInsert(error.abort, []).push(origin);
       }
     }
   }

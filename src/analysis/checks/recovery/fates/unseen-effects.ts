@@ -6,7 +6,6 @@
  *   callback(error);       // tells the caller, as a rethrow does
  *   tracker.submit(error); // may lead to a recovery, like `isHealthy = false`, so a warning names it
  */
-import { addTo, appendTo } from '../../../../support/multimap.js';
 import type { ErrorOrigin, Reaction } from '../../../domain/errors.js';
 import { loggingNamedBy } from '../../../name-guesses/logging.js';
 import { recoveryNamedBy } from '../../../name-guesses/recovery.js';
@@ -100,7 +99,7 @@ export class UnseenEffects {
   #noteUnexplained({ errors, isOnSuccessPath }: State, site: Site): void {
     if (isOnSuccessPath) this.#onSuccessPath.add(site);
     for (const origin of errors.flatMap((error) => error.origins)) {
-      addTo(this.#unexplained, origin.site, site);
+      this.#unexplained.getOrInsert(origin.site, new Set()).add(site);
     }
   }
 
@@ -111,13 +110,14 @@ export class UnseenEffects {
 
       const path = writtenPath(call) ?? pathOfTerm(callee);
       const recovers = recoveryNamedBy(path, libraryNameOf(callee)) === 'recovers';
-      if (recovers || this.interpreter.models.isSurfacing(path)) addTo(this.#calls, 'recovery', call.site);
+      if (recovers || this.interpreter.models.isSurfacing(path))
+        this.#calls.getOrInsert('recovery', new Set()).add(call.site);
       if (answersCaller(this.interpreter, callee) || looksLikeAnswer(path)) {
-        addTo(this.#calls, 'answer', call.site);
+        this.#calls.getOrInsert('answer', new Set()).add(call.site);
       } else if (!isHarmlessCall(this.interpreter, callee, call, path)) {
         this.#noteUnexplained(call.state, call.site);
       }
-      if (looksLikeResponse(path)) addTo(this.#calls, 'response', call.site);
+      if (looksLikeResponse(path)) this.#calls.getOrInsert('response', new Set()).add(call.site);
     },
     storedShared: (state, _value, site, target) => {
       if (isOfRequest(this.interpreter, target?.owner)) this.#requestWrites.add(site);
@@ -127,7 +127,8 @@ export class UnseenEffects {
       if (kind !== 'passes-on') return;
       for (const { bit, origins } of errors) {
         if (!(bit & taint)) continue;
-        for (const origin of origins) appendTo(this.#recipients, origin.site, { site, mask: origin.mask });
+        for (const origin of origins)
+          this.#recipients.getOrInsert(origin.site, []).push({ site, mask: origin.mask });
       }
     },
   };
