@@ -61,9 +61,7 @@ function groupsOf(
   steps: readonly ReportStep[],
   groupOf: (step: ReportStep) => string,
 ): [ReportStep, ...ReportStep[]][] {
-  const groups = new Map<string, [ReportStep, ...ReportStep[]]>();
-  for (const step of steps) groups.getOrInsert(groupOf(step), []).push(step);
-  return [...groups.values()];
+  return [...Map.groupBy(steps, groupOf).values()] as [ReportStep, ...ReportStep[]][];
 }
 
 /**

@@ -1,6 +1,6 @@
 /* Compares what becomes of a producer that an error has broken, before and after a change. */
 import { isHandled, isInUse } from '../../analysis/checks/recovery/fates/fate.js';
-import type { EntryPoint, ErrorOutcome, Fate } from '../../analysis/result.js';
+import type { EntryPoint, ErrorOutcome } from '../../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { categoryOf, type RowId } from '../../taxonomy/index.js';
 import type { ToOld } from '../editing/change.js';

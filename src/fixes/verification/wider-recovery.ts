@@ -1,5 +1,5 @@
 /* Judges a fix that runs the user's recovery for more errors. */
-import { isRecovered } from '../../analysis/checks/recovery/fates/fate.js';
+import { isGivenUp } from '../../analysis/checks/recovery/fates/fate.js';
 import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.js';
 import { breaksOnFailedSend } from '../../clients/derived-facts.js';
 import { REPLAYS_COMMIT, SAFE, UNRESOLVED, type Applicability } from '../applicability.js';
@@ -18,7 +18,7 @@ function getsNewProducer(outcomes: readonly ErrorOutcome[]): boolean {
     .filter(({ rows }) => rows.has('unknown'))
     .filter((outcome) => !stillWorks(outcome))
     .map(({ fate }) => fate);
-  return fates.includes('replaced') && fates.every(isRecovered);
+  return fates.includes('replaced') && fates.every(isGivenUp);
 }
 
 export function safetyOfWiderRecovery(

@@ -45,7 +45,7 @@ export const isRelayOrJob = (situation: Situation): boolean =>
   !servesConsumer(situation) && (situation.isInJob || situation.timerOverlap !== undefined);
 
 /** The condition is the commit's own timeout: a commit after a send's timeout would lose records. */
-export const REPEAT_COMMIT = 'Try a timed-out commit up to 3 times';
+export const REPEAT_COMMIT = 'Try a timed-out commit 3 times';
 
 /** A relay that gives up after a commit's timeout duplicates its records. A runner repeats it already. */
 export const shouldRepeatCommit = (situation: Situation): boolean =>

@@ -1,5 +1,5 @@
 // A relay's commit succeeds, but its responses are lost until it has timed out. The help for a relay says:
-// "Try a timed-out commit up to 3 times before you abort".
+// "Try a timed-out commit 3 times before you abort".
 
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -78,6 +78,6 @@ export class PathComparison {
       .afterFailureOf(origin)
       .filter(({ effect }) => effect.site === site)
       .map(({ effect }) => afterCommit.get(effect.exactKey)?.receipt)
-      .find((receipt) => receipt !== undefined);
+      .find((receipt) => receipt && !(receipt.isImplicit && this.effects.hasOtherWork(origin)));
   }
 }

@@ -10,14 +10,26 @@
 import { structuralValueOf } from '../../domain/reachability.js';
 import type { Site } from '../../domain/sites.js';
 import { newMark, type State } from '../../domain/state.js';
-import { constantTextOf, isNullish, nameIn, partsOf, untyped, type Value } from '../../domain/values.js';
+import {
+  constantTextOf,
+  isNullish,
+  libraryNameOf,
+  nameIn,
+  partsOf,
+  untyped,
+  type Value,
+} from '../../domain/values.js';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
 import { isOnRequest } from '../../engine/entry-points/invoke.js';
 import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.js';
 import { isCallersOutcome, isUnused } from '../../ir/uses.js';
 import { looksLikeOtherDelivery } from '../../name-guesses/alerts.js';
 import { looksLikeRelease } from '../../name-guesses/locks.js';
-import { looksLikeCompletion, looksLikeResponse } from '../../name-guesses/responses.js';
+import {
+  looksLikeCompletion,
+  looksLikeResponse,
+  looksLikeResponseClass,
+} from '../../name-guesses/responses.js';
 import { pathOfCall } from './effects.js';
 import type { RecordSources } from './record-sources.js';
 
@@ -25,6 +37,8 @@ export interface Receipt {
   readonly kind: 'call' | 'response' | 'job';
   /** The name of the function that is called. */
   readonly name?: string;
+  /** It only says that the entry point has ended, so it may be for other work than the records. */
+  readonly isImplicit?: boolean;
 }
 
 /** The path has responded to its request, or has passed it on with `next()`. */
@@ -34,7 +48,7 @@ const HAS_RESPONDED = newMark();
 const CONFIRMATIONS: readonly unknown[] = [201, 202];
 
 /** Whether nothing reads a call's result. `const details = await load(order)` confirms nothing. */
-function isMadeForEffect({ code, frame }: Invocation): boolean {
+export function isMadeForEffect({ code, frame }: Invocation): boolean {
   if (!code || !frame || code.isDiscarded) return true;
   return isUnused(code, frame.closure.fn) || isCallersOutcome(code, frame.closure.fn);
 }
@@ -44,14 +58,25 @@ function isResponse({ entry }: Interpreter, callee: Value, call: Invocation): bo
   return behaviourOf(entry).overlap === 'requests' || looksLikeResponse(pathOfCall(callee, call));
 }
 
-/**
- * Whether a response has the result of other work, as after a login or a query. An event that the route
- * publishes is then a side effect, unless the status says that something was created or accepted.
- */
-function hasOwnResult({ values }: Interpreter, state: State, response: readonly Value[]): boolean {
+/** Whether a value is awaited, or is got from a package that does more than build the response. */
+function comesFromOtherWork(value: Value): boolean {
+  const library = libraryNameOf(value);
+  if (library !== undefined) return !looksLikeResponseClass(library);
+  return value.kind === 'term' && value.op === 'await';
+}
+
+/** A response that has the result of other work, as after a login or a query, confirms no event. */
+function receiptOfResponse(
+  { values }: Interpreter,
+  state: State,
+  response: readonly Value[],
+): Receipt | undefined {
   const parts = response.flatMap((value) => partsOf(structuralValueOf(values, state, value)));
-  const isConfirmation = parts.some((part) => part.kind === 'constant' && CONFIRMATIONS.includes(part.value));
-  return !isConfirmation && parts.some((part) => part.kind === 'term' && part.op === 'await');
+  if (parts.some((part) => part.kind === 'constant' && CONFIRMATIONS.includes(part.value))) {
+    return { kind: 'response' };
+  }
+  const hasResult = parts.some(comesFromOtherWork);
+  return hasResult ? undefined : { kind: 'response', isImplicit: true };
 }
 
 export function noteResponse(interpreter: Interpreter, callee: Value, call: Invocation): void {
@@ -73,7 +98,7 @@ export function receiptOfCall(
   const isMiddleware = name === 'next' && behaviourOf(interpreter.entry).overlap === 'requests';
   if (isMiddleware || looksLikeRelease(path) || !isMadeForEffect(call)) return undefined;
   if (isResponse(interpreter, callee, call)) {
-    return hasOwnResult(interpreter, state, [callee, ...args]) ? undefined : { kind: 'response' };
+    return name === 'render' ? undefined : receiptOfResponse(interpreter, state, [callee, ...args]);
   }
 
   const isCallback = nameIn(untyped(callee), 'parameter') !== undefined && looksLikeCompletion(name);
@@ -89,13 +114,11 @@ export function receiptOfCall(
 export function receiptOfExit(interpreter: Interpreter, exit: Exit): Receipt | undefined {
   const { entry, kind, state, value } = exit;
   if (kind !== 'return' || entry.isScheduled) return undefined;
-  if (entry.isQueueJob || entry.kind === 'message') return { kind: 'job' };
-
-  if (hasOwnResult(interpreter, state, [value])) return undefined;
+  if (entry.isQueueJob || entry.kind === 'message') return { kind: 'job', isImplicit: true };
 
   // A platform calls an exported `POST` like a job.
   const returnsResponse =
     value !== interpreter.values.undefined && (entry.kind === 'request' || entry.kind === 'job');
   const respondsOnReturn = entry.kind === 'request' && !(state.marks & HAS_RESPONDED);
-  return returnsResponse || respondsOnReturn ? { kind: 'response' } : undefined;
+  return returnsResponse || respondsOnReturn ? receiptOfResponse(interpreter, state, [value]) : undefined;
 }

@@ -1,7 +1,7 @@
 /* Records the calls and writes that follow each commit, and those that follow each failure. */
 import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import { structuralValueOf } from '../../domain/reachability.js';
-import { isWithin, type Site } from '../../domain/sites.js';
+import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
 import { isNullish, type Value } from '../../domain/values.js';
 import { overlap } from '../../domain/variants.js';
@@ -22,7 +22,7 @@ import {
   pathOfCall,
   type Effect,
 } from './effects.js';
-import { noteResponse, receiptOfCall, receiptOfExit, type Receipt } from './receipts.js';
+import { isMadeForEffect, noteResponse, receiptOfCall, receiptOfExit, type Receipt } from './receipts.js';
 import { RecordSources } from './record-sources.js';
 
 export interface CommitEffect extends Effect {
@@ -73,6 +73,8 @@ export class RecordedEffects {
   readonly #usualSites = new Set<Site | undefined>();
   /** For each call, the effects inside it, after a commit or a failure. */
   readonly #insideCalls = new Map<Site, Set<FailureEffect>>();
+  /** The entry points that wait for another effect than their transaction, such as an upload. */
+  readonly #withOtherWork = new Set<Site>();
 
   constructor(private readonly interpreter: Interpreter) {
     this.sources = new RecordSources(interpreter);
@@ -128,6 +130,10 @@ export class RecordedEffects {
     const { interpreter } = this;
     const { state, site, args, receiver, code, isNew } = call;
     noteResponse(interpreter, callee, call);
+    const isWork = state.isOnSuccessPath && code?.isAwaited && isMadeForEffect(call);
+    if (isWork && !onlyObserves(callee, call) && !isOnRequest(callee))
+      this.#withOtherWork.add(entrySiteOf(site));
+
     const describe = (): Effect | undefined => {
       // An argument of another call is compared as a part of that call.
       if (isNew || code?.isOperand || onlyObserves(callee, call)) return undefined;
@@ -272,6 +278,10 @@ export class RecordedEffects {
   /** The effects that follow the commit of the failed transaction, by their exact keys. */
   afterCommitOf({ begin }: ErrorOrigin): ReadonlyMap<string, CommitEffect> {
     return this.#afterCommit.get(begin) ?? new Map();
+  }
+
+  hasOtherWork({ site }: ErrorOrigin): boolean {
+    return this.#withOtherWork.has(entrySiteOf(site));
   }
 
   /** Whether some path without an error executes the code. */

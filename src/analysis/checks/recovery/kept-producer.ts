@@ -21,7 +21,7 @@ import { isInRunner } from '../../kafka/runner.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
 import type { DetailOf } from '../finding-kind.js';
 import { swallowingHandlerOf, producerKeyOf } from '../queries/report-sites.js';
-import { isRecovered } from './fates/fate.js';
+import { isGivenUp } from './fates/fate.js';
 
 /** An error after which the next call begins a transaction on the same producer. */
 interface Suspect {
@@ -49,7 +49,7 @@ export const keptProducer: Check = (context) => {
       // Another path has kept the producer already.
       if (hasRecovered.get(site) === false) continue;
       const fate = context.fates.fateAtExit(exit, error);
-      hasRecovered.set(site, isRecovered(fate));
+      hasRecovered.set(site, isGivenUp(fate));
     }
   }
 

@@ -293,9 +293,14 @@ export const swallowed: Check = (context) => {
           .map(({ origin }) => origin.handler?.at),
       );
 
-      for (const { origin } of [...suspects, ...withStatus].filter(passesForCommit)) {
+      for (const { origin, error } of [...suspects, ...withStatus].filter(passesForCommit)) {
         if (!origin.handler) continue;
-        reportError(context, origin, { kind: 'swallowed', detail: 'ignored', site: origin.handler });
+        reportError(context, origin, {
+          kind: 'swallowed',
+          detail: 'ignored',
+          site: origin.handler,
+          dropsInLoop: error.loop !== undefined,
+        });
       }
 
       for (const suspect of suspects) {
@@ -307,6 +312,7 @@ export const swallowed: Check = (context) => {
           detail: detailOf(context, suspect),
           site: origin.handler,
           endsScript,
+          dropsInLoop: suspect.error.loop !== undefined && !records.silenceReasonOf(suspect.error, origin),
           unless: () => silenceReasonOf(suspect, endsScript),
         });
       }

@@ -6,10 +6,10 @@
  *     try { const done = await readCheckpoint(); return await writeFrom(done); } catch { await renew(); }
  *   }
  */
-import { has, newStatus, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
+import { has, newStatus, wasInvalidated, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
 import type { Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import { Flag, hasFlag, partsOf, type Term, type Value } from '../../domain/values.js';
+import type { Term, Value } from '../../domain/values.js';
 import { functionsIn, mayReach, sourceValueOf } from '../../engine/calls/reached-code.js';
 import { caughtErrors, errorsWhere, mark } from '../../engine/errors/error-flow.js';
 import type { Interpreter, Invocation } from '../../engine/interpreter.js';
@@ -22,7 +22,7 @@ import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
 /** The path has read committed offsets since the error. */
 const READ_AGAIN = newStatus();
 
-/** It has then tested something other than its error or its attempts, which may be the checkpoint. */
+/** It has then tested something that it has read since the error, which may be the checkpoint. */
 const COMPARED = newStatus();
 
 export class Checkpoints {
@@ -67,13 +67,18 @@ export class Checkpoints {
     if (reads) this.#noteRead(call);
   }
 
-  noteTest(state: State, test: Term): void {
-    if (test.taint !== 0 || partsOf(test).some((part) => hasFlag(part, Flag.Counter))) return;
-    mark(
-      state,
-      errorsWhere(state, (error) => has(error, READ_AGAIN)),
-      COMPARED,
-    );
+  noteTest(state: State, test: Term, site: Site): void {
+    const isComparison = (error: ErrorRecord): boolean =>
+      has(error, READ_AGAIN) &&
+      test.freshTerms.some((term) => term.op === 'await' && wasInvalidated(error, term)) &&
+      !error.origins.some((origin) => this.#isInReadingHelper(site, origin));
+    mark(state, errorsWhere(state, isComparison), COMPARED);
+  }
+
+  /** A test such as `offset === '-1' ? 0 : Number(offset)` only computes the checkpoint. */
+  #isInReadingHelper({ caller }: Site, { begin, site }: ErrorOrigin): boolean {
+    const isAround = (inner: Site | undefined): boolean => !!caller && !!inner?.chain.includes(caller);
+    return isAround(this.#reads.get(site)) && !isAround(begin);
   }
 
   /** The read of the checkpoint between an error and a send, if it may decide what is sent. */

@@ -116,7 +116,7 @@ export class Repetitions {
       tookSide: this.#guards.tookSide,
       branched: (state, test, _code, site) => {
         if (state.isOnSuccessPath && test.kind !== 'constant') this.#onSuccessPath.add(site.at);
-        if (test.kind === 'term') this.#checkpoints.noteTest(state, test);
+        if (test.kind === 'term') this.#checkpoints.noteTest(state, test, site);
       },
       called: (call) => {
         this.#checkpoints.noteClientCall(call);

@@ -14,9 +14,10 @@
  */
 import { DoubtReason } from '../../domain/doubts.js';
 import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
+import { encloses, isWithin, type Site } from '../../domain/sites.js';
 import type { State } from '../../domain/state.js';
-import type { Exit } from '../../engine/interpreter.js';
+import type { Exit, Interpreter } from '../../engine/interpreter.js';
+import { instructionsOf, isUnused } from '../../ir/uses.js';
 import { certainOrigins, reportError, type Check } from '../check.js';
 import { soleError } from '../queries/sole-error.js';
 import { receiptOfExit } from '../records/receipts.js';
@@ -32,6 +33,24 @@ interface Suspect {
 }
 
 const OPERATIONS_WITH_RECORDS = ['send', 'sendOffsets', 'commit'];
+
+/** Whether the program gets to a site without waiting for a handler, as after `void publish(event)`. */
+function isLeftRunning(
+  { project }: Interpreter,
+  state: State,
+  handler: Site,
+  site: Site | undefined,
+): boolean {
+  const isDropped = ({ at }: Site): boolean => {
+    const fn = project.moduleOf(at.file)?.functions.findLast((outer) => encloses(outer.at, at));
+    const call = fn && instructionsOf([fn], 'call').find((code) => code.at === at);
+    return !!call && !call.isAwaited && (call.isDiscarded === true || isUnused(call, fn));
+  };
+  const isPending = (call: Site): boolean => state.pending.some((pending) => pending.site === call);
+  return handler.chain
+    .filter((call) => !site || !isWithin(site, call))
+    .some((call) => isDropped(call) || isPending(call));
+}
 
 export const ignoredFailure: Check = (context) => {
   const { interpreter, fates, records } = context;
@@ -49,9 +68,9 @@ export const ignoredFailure: Check = (context) => {
     if (session?.phase === 'committed') return;
     const isDiscarded = session?.phase === 'aborted' || has(error, Status.ClosedOrReplaced);
     for (const origin of certainOrigins(error, error.table.raised, DoubtReason.LateExit)) {
-      // After `void publish(event)`, the program does not wait for the outcome.
-      const isAwaited = state.pending.every(({ call }) => call.begin !== origin.begin);
-      if (origin.handler && isAwaited) suspects.push({ error, origin, site, isDiscarded });
+      if (origin.handler && !isLeftRunning(interpreter, state, origin.handler, site)) {
+        suspects.push({ error, origin, site, isDiscarded });
+      }
     }
   }
 

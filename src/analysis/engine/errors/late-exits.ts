@@ -23,6 +23,8 @@ const HAS_WAITED = newMark();
 
 /** Code that a handler has started, and does not wait for. */
 interface Background {
+  /** The errors because of which it was started. */
+  readonly errors: readonly ErrorRecord[];
   /** The states in which it first waits. */
   readonly waits: State[];
   exitsLate: boolean;
@@ -45,7 +47,10 @@ export function noteWait(interpreter: Interpreter, state: State): void {
 
 export function noteExit(interpreter: Interpreter, state: State): void {
   const background = backgroundsOf(interpreter).at(-1);
-  if (background && isInBackground(state)) background.exitsLate = true;
+  if (!background || !isInBackground(state)) return;
+  // An exit after a failure of the background's own transaction is no shutdown for the earlier error.
+  const isEarlier = ({ bit }: ErrorRecord): boolean => background.errors.some((old) => old.bit === bit);
+  background.exitsLate ||= state.errors.every(isEarlier);
 }
 
 /** Whether a call is made after a failure, by a consumer's handler or a loop that may take another record. */
@@ -82,7 +87,7 @@ export function runInBackground(
   if (!mayPrecedeNextRecord(interpreter, call)) return run();
   const { errors } = call.state;
   const registers = call.state.registers.slice();
-  const background: Background = { waits: [], exitsLate: false };
+  const background: Background = { errors, waits: [], exitsLate: false };
 
   backgroundsOf(interpreter).push(background);
   const outcomes = run();

@@ -1,5 +1,5 @@
 /* What a program already does, so that the advice of a finding does not ask for it. */
-import { isGone, isRecovered } from '../../checks/recovery/fates/fate.js';
+import { isGone, isGivenUp } from '../../checks/recovery/fates/fate.js';
 import { breaksOnFailedSend } from '../../../clients/derived-facts.js';
 import type { Operation } from '../../../taxonomy/index.js';
 import type { CheckReport } from '../../checks/check.js';
@@ -38,7 +38,7 @@ function fatesAfter({ fates, operations }: Run, { call, operation, client }: Che
 }
 
 function recovers({ contexts }: Run, { fate, origins, mayRecoverLater = false }: FateRecord): boolean {
-  if (isRecovered(fate) || mayRecoverLater) return true;
+  if (isGivenUp(fate) || mayRecoverLater) return true;
   // A closed client of NestJS gets a new producer from the `connect()` with which the next call starts.
   return fate === 'closed' && origins.every(({ site }) => contexts.get(site)?.connectsOwner);
 }

@@ -183,7 +183,7 @@ describe('with librdkafka, whose abort can lose the next record', () => {
 
 describe('a relay or a job', () => {
   const FIRST_STEP =
-    'Try a timed-out commit up to 3 times; after any other error, even from the begin or the abort,';
+    'Try a timed-out commit 3 times; after any other error, even from the begin or the abort,';
   const relayWith = (handler: string, caller: string): string => `
     async function relay() {
       const rows = await outbox.pending();
@@ -215,7 +215,7 @@ describe('a relay or a job', () => {
 
   it('is told so if its only report is for the abort before an exit', () => {
     expect(messageTextsOf(confluent(relayWith('await tx.abort(); throw error;', LOOP)))).toEqual([
-      "If this abort fails, its error replaces the original error from line 6. Try a timed-out commit up to 3 times before you abort, or the next run can duplicate its records. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
+      "If this abort fails, its error replaces the original error from line 6. Try a timed-out commit 3 times before you abort, or the next run can duplicate its records. Catch and log the abort's error and keep handling the original one, or throw both in an AggregateError.",
     ]);
   });
 

@@ -12,7 +12,7 @@ import { STOPPED, stoppingCallsOf } from '../../../engine/entry-points/second-ca
 import { failureListenersOf } from '../../../engine/entry-points/workers.js';
 import type { Exit, Interpreter } from '../../../engine/interpreter.js';
 import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
-import { isKeptAfterCall, isRecovered, type Ending, type ExplainedFate, type Fate } from './fate.js';
+import { isKeptAfterCall, isGivenUp, type Ending, type ExplainedFate, type Fate } from './fate.js';
 import type { Lifetimes } from './lifetimes.js';
 import { recoveryOf } from './path-effects.js';
 import type { ProducerUse, ProducerUses } from './producer-uses.js';
@@ -60,7 +60,7 @@ export class Endings {
     const { interpreter, lifetimes } = this;
     const { entry } = exit;
     const fate = fateAtExit(exit, error);
-    const isLocal = !isRecovered(fate) && lifetimes.isLocal(exit, error.producer);
+    const isLocal = !isGivenUp(fate) && lifetimes.isLocal(exit, error.producer);
     const whyNoReuseIsKnown = this.#explainMissingReuse(exit, error);
     const hasStoppedCaller = (exit.state.marks & STOPPED) !== 0;
     const silenceReasonOf: Explanation = (origin) =>

@@ -57,7 +57,7 @@ export const isKeptInCall = testFor('isKeptInCall');
 export const isKeptAfterCall = testFor('isKeptAfterCall');
 
 /** Whether the program itself has made sure that no later transaction gets the producer. */
-export const isRecovered = (fate: Fate): boolean => isHandled(fate) && isGone(fate);
+export const isGivenUp = (fate: Fate): boolean => isHandled(fate) && isGone(fate);
 
 /** A fate with the code that decides it. Only `kept` has no silence reason. */
 export interface ExplainedFate {

@@ -8,7 +8,7 @@ import { file } from 'acme';
 const admin = kafka.admin();
 async function readCheckpoint() {
   const [{ partitions }] = await admin.fetchOffsets({ groupId: 'import', topics: ['rows'] });
-  return Number(partitions[0].offset);
+  return partitions[0].offset === '-1' ? 0 : Number(partitions[0].offset);
 }
 async function write(producer, messages, next) {
   const tx = await producer.transaction();
@@ -41,6 +41,10 @@ it('reports one that resumes from memory', () => {
 
 it('reports one that reads its checkpoint again, but does not use it', () => {
   expect(rulesIn(program(READ, 'console.info(await readCheckpoint());'))).toEqual(['no-replay-after-commit']);
+});
+
+it('accepts one that skips the retry if the checkpoint has moved', () => {
+  expect(rulesIn(program(READ, 'if ((await readCheckpoint()) > done) return;'))).toEqual([]);
 });
 
 it('does not ask to rewind a program that has no consumer', () => {

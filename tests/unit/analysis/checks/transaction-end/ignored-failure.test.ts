@@ -201,6 +201,30 @@ it.each([
     });`,
   ],
   [
+    'a route that responds with what it has found',
+    `express().get('/', async (request, response) => {
+      const order = await db.find(request.params.id);
+      await publish(order).catch(console.error);
+      response.json(order);
+    });`,
+  ],
+  [
+    'a route that has deleted a session',
+    `express().post('/logout', async (request, response) => {
+      await db.endSession(request.body);
+      await publish(request.body).catch(console.error);
+      response.sendStatus(204);
+    });`,
+  ],
+  [
+    'a job that reports its progress',
+    "new Worker('images', async ({ data }) => { await publish(data).catch(console.error); await db.upload(data.id); });",
+  ],
+  [
+    'calls that wait in the queue at the same time',
+    'await Promise.all((await db.unsent()).map(async (row) => { await publish(row); await db.markSent(row); }));',
+  ],
+  [
     'a route that shows the error in its page',
     `express().post('/', async (request, response) => {
       try { await publish(request.body); } catch (error) { response.locals.error = error; }
@@ -227,6 +251,17 @@ it.each([
   ],
 ])('accepts %s', (_, code) => {
   expect(rulesIn(`${PRELUDE}\n${code}`)).toEqual([]);
+});
+
+it('sees no late shutdown in a queued transaction that exits after its own failure', () => {
+  const exiting = PRELUDE.replace('producer = undefined; throw error;', 'process.exit(1);');
+  const code = `${exiting}
+for (;;) {
+  const rows = await db.unsent();
+  await Promise.allSettled(rows.map(async (row) => { await publish(row); await db.markSent(row); }));
+}`;
+
+  expect(rulesIn(code)).toEqual([]);
 });
 
 describe('a receipt in another file', () => {

@@ -111,14 +111,6 @@ describe('a caller is executed', () => {
       ),
     ],
     [
-      'replay',
-      projectWith(
-        'complete',
-        'await again(async () => { await publish(order); await db.save(order); });',
-        layerWith('console.error(error);'),
-      ),
-    ],
-    [
       'dead-test',
       projectWith(
         'complete',
@@ -147,6 +139,13 @@ describe('a caller is executed', () => {
   ])('for a finding of the kind %s (%#)', async (kind, files) => {
     expect((await compared(files)).findings).toEqual([`caller.js:2 ${kind}`]);
   });
+});
+
+it('executes a caller that repeats a call which hides its failure, and then confirms the records', async () => {
+  const body = 'await again(async () => { await publish(order); await db.save(order); });';
+  const { findings } = await compared(projectWith('complete', body, layerWith('console.error(error);')));
+
+  expect(findings).toEqual(['caller.js:2 ignored-failure', 'caller.js:2 replay']);
 });
 
 it('executes a file that aborts for the publisher which imports it', async () => {
