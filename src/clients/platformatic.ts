@@ -390,7 +390,7 @@ export const platformatic: ClientProfile = {
   id: 'platformatic',
   errorSearch: 'findErrorBy',
   label: '@platformatic/kafka',
-  versions: ['1.35.0', '2.15.0'],
+  versions: ['1.35.0', '2.20.0'],
   modules: {
     '@platformatic/kafka': {
       namespace: 'namespace',
