@@ -39,16 +39,20 @@ const deferred = {
   core: 'src/analysis/core.ts',
 };
 
-// pre-commit builds and runs its hook with `nodejs`, which a distribution may keep at version 20 beside a
-// newer `node`. That is the reason for the target, and for tsdown 0.21: 0.23 fails there.
+const common = {
+  platform: 'node',
+  target: 'node26',
+  // A rule must load code synchronously, under Yarn's Plug'n'Play too. The files of esm/ wrap the bundle for
+  // `import`.
+  format: 'cjs',
+  checks: { legacyCjs: false, bundlerTimings: false },
+  report: false,
+} satisfies UserConfig;
+
 export default defineConfig([
-  // CommonJS, because a rule must load code synchronously, under Yarn's Plug'n'Play too. The files of esm/
-  // wrap it for `import`.
   {
+    ...common,
     entry: { ...exported, ...deferred, cli: 'src/cli/kafka-transactions.ts' },
-    platform: 'node',
-    target: 'es2022',
-    format: 'cjs',
     define: { 'process.env.KAFKA_TRANSACTIONS_INVARIANTS': "'false'" },
     inputOptions: { resolve: { conditionNames: ['bundled', 'node', 'import', 'require', 'default'] } },
     outputOptions: {
@@ -67,23 +71,17 @@ export default defineConfig([
     deps: { neverBundle: ['@typescript-eslint/utils'], onlyBundle: false },
     plugins: [licences('index')],
     dts: { entry: Object.values(exported) },
-    checks: { pluginTimings: false },
     copy: 'esm/*',
-    report: false,
   },
   ...Object.entries(vendored).map(([file, name]): UserConfig => ({
+    ...common,
     entry: { [file]: createRequire(import.meta.url).resolve(name) },
     outDir: 'dist/vendor',
-    platform: 'node',
-    target: 'es2022',
-    format: 'cjs',
     deps: { alwaysBundle: [/./], onlyBundle: false },
     outputOptions: { codeSplitting: false },
     plugins: [licences(file)],
-    checks: { pluginTimings: false },
     minify: true,
     dts: false,
-    report: false,
     clean: false,
   })),
 ]);

@@ -114,7 +114,7 @@ await build({
   entry: 'scripts/bench/*-process.ts',
   outDir: COMPILED,
   fixedExtension: false,
-  deps: { skipNodeModulesBundle: true },
+  deps: { neverBundle: true },
   dts: false,
   logLevel: 'warn',
 });
