@@ -40,6 +40,6 @@ export default {
   ],
   // tests/ has its own manifest, but is not a workspace: an install from git would fetch its packages.
   ignoreDependencies: [...Object.keys(tests.devDependencies), 'mdast', 'ajv'],
-  ignoreBinaries: ['java', 'javac', 'mvn', 'patch'],
+  ignoreBinaries: ['java', 'javac', 'mvn', 'nodejs', 'patch'],
   ignoreExportsUsedInFile: true,
 };

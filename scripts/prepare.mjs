@@ -1,6 +1,7 @@
 // The `prepare` script. It runs after `npm ci` and `npm install` in a clone, before `npm pack`, and when the
 // package is installed from git. It is JavaScript because it may run before anything is installed.
 
+import '../esm/node-version.js';
 import { execSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -91,7 +91,9 @@ async function repositoryWithPrepareScript(): Promise<{ folder: string; marker: 
     await mkdir(path.join(folder, name), { recursive: true });
     await writeFile(path.join(folder, name, 'empty'), '');
   }
-  await cp(path.join(root, 'scripts/prepare.mjs'), path.join(folder, 'scripts/prepare.mjs'));
+  for (const file of ['scripts/prepare.mjs', 'esm/node-version.js']) {
+    await cp(path.join(root, file), path.join(folder, file));
+  }
   const scripts = { prepare: 'node scripts/prepare.mjs', build: 'true', 'test:install': `touch ${marker}` };
   await writeFile(
     path.join(folder, 'package.json'),
