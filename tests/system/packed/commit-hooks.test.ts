@@ -4,9 +4,11 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { ATOMICALLY, KAFKA_MODULE } from '../../harness/linted-project.js';
+import { posingAs } from '../../harness/older-node.js';
 import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
 import { blocksUnder } from '../../harness/manual/rule-documents.js';
-import { BIN, INSTALL, copied, installed, run, succeeds } from './fresh-project.js';
+import { BIN, INSTALL, copied, installed, run, succeeds, type Ended } from './fresh-project.js';
+import { installPreCommit, mirrorOfNode } from './pre-commit.js';
 import { committedRepository, IDENTITY } from './repository.js';
 import { ABORTS_ONCE, withSecondAbort } from './second-abort.js';
 
@@ -283,6 +285,51 @@ it('has a hook for pre-commit with each preset', async () => {
   expect(statuses).toEqual({ 'kafka-transactions': [1, 0], 'kafka-transactions-strict': [1, 1] });
 });
 
+describe('the hosted hook, beside an older `nodejs`', () => {
+  /** A project that is about to make its first commit, with these hooks from a copy of this repository. */
+  async function projectWith(hooks: object): Promise<{ folder: string; commit: () => Promise<Ended> }> {
+    const scratch = await realpath(await mkdtemp(path.join(tmpdir(), 'hosted-hook-')));
+    onTestFinished(() => rm(scratch, { recursive: true, force: true }), SLOW);
+    const env = await installPreCommit(path.join(scratch, 'home'), 'pre-commit', [posingAs('20.0.0')]);
+    const repository = await committedRepository(scratch);
+    const folder = path.join(scratch, 'project');
+    await cp(path.join(setups, 'pre-commit'), folder, { recursive: true });
+    const repos = [{ repo: repository.folder, rev: repository.revision, ...hooks }];
+    await writeFile(path.join(folder, '.pre-commit-config.yaml'), JSON.stringify({ repos }));
+    await succeeds(`git init -q && ${IDENTITY} && pre-commit install`, folder, env);
+    return { folder, commit: () => run('git add -A && git commit -m change', folder, env) };
+  }
+
+  async function remedy(): Promise<{ hooks: [{ language_version: string }] }> {
+    const yaml = await snippet('docs/integrations.md', 'pre-commit with an older Node.js', 'yaml');
+    return parseYaml(yaml) as { hooks: [{ language_version: string }] };
+  }
+
+  it("passes a good commit and blocks a bad one, with the manual's `language_version`", async () => {
+    const { hooks } = await remedy();
+    const { folder, commit } = await projectWith({ hooks });
+    const mirror = await mirrorOfNode(path.dirname(folder), hooks[0].language_version);
+    await writeFile(path.join(folder, 'setup.cfg'), `[nodeenv]\nmirror = ${mirror}\n`);
+
+    const first = await commit();
+    expect(first.status, first.stderr).toBe(0);
+
+    await writeFile(path.join(folder, 'src/bad.ts'), BAD);
+    const { status, stderr } = await commit();
+    expect(status).toBe(1);
+    expect(stderr).toContain('kafka-transactions/require-transaction-end');
+  });
+
+  it.runIf(IS_EXHAUSTIVE)('is not installed without it, and names that remedy', async () => {
+    const { hooks } = await remedy();
+    const { commit } = await projectWith({ hooks: [{ id: 'kafka-transactions' }] });
+    const { status, stderr } = await commit();
+
+    expect(status).toBe(1);
+    expect(stderr).toContain(`add "language_version: ${hooks[0].language_version}" to the hook`);
+  });
+});
+
 // The newest release installs a hook from git. Version 3 packs it first. Each builds the package once more.
 describe.runIf(IS_EXHAUSTIVE).each(['pre-commit', 'pre-commit<4'])('the newest %s', (requirement) => {
   let folder = '';
@@ -293,12 +340,7 @@ describe.runIf(IS_EXHAUSTIVE).each(['pre-commit', 'pre-commit<4'])('the newest %
 
   beforeAll(async () => {
     folder = await realpath(await mkdtemp(path.join(tmpdir(), 'hooks-')));
-    const venv = `${folder}-home/venv`;
-    env = {
-      PATH: `${venv}/bin${path.delimiter}${process.env['PATH'] ?? ''}`,
-      PRE_COMMIT_HOME: `${folder}-home`,
-    };
-    await succeeds(`python3 -m venv ${venv} && ${venv}/bin/pip install --quiet '${requirement}'`, root);
+    env = await installPreCommit(`${folder}-home`, requirement);
     ({ folder: repository, revision } = await committedRepository(tmpdir()));
     await cp(path.join(setups, 'pre-commit'), folder, { recursive: true });
     const config = path.join(folder, '.pre-commit-config.yaml');
