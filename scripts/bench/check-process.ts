@@ -18,4 +18,4 @@ process.on('exit', (status) => {
   if (status === 1) process.exitCode = 0;
   writeSync(1, JSON.stringify({ time: cpuTime(), elapsed: performance.now(), memory: peakMemory() }));
 });
-createRequire(import.meta.url)(`${build}/dist/cli.cjs`);
+createRequire(import.meta.url)(`${build}/dist/kafka-transactions.js`);
