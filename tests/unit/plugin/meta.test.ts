@@ -46,7 +46,8 @@ describe.each(all)('the rule %s', (name, rule) => {
         : 'error',
     );
     if (rule.meta.docs?.preset === 'recommended') {
-      const severity = ['require-complete-analysis', 'no-outdated-runner'].includes(name) ? 'warn' : 'error';
+      const warnings = ['require-complete-analysis', 'no-outdated-runner', 'no-blocked-publisher'];
+      const severity = warnings.includes(name) ? 'warn' : 'error';
       expect(plugin.configs.recommended.rules).toHaveProperty([id], severity);
       expect(plugin.configs['recommended-type-checked'].rules).toHaveProperty([id], severity);
     } else {
