@@ -44,8 +44,9 @@ type Place = TSESTree.Node | typeof TOP_LEVEL;
 const entryPointIndexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
   const entriesBy = (placesOf: (entry: EntryPoint) => Iterable<Place>) => {
     const byPlace = new Map<Place, EntryPoint[]>();
-    for (const entry of entryPoints)
+    for (const entry of entryPoints) {
       for (const place of placesOf(entry)) byPlace.getOrInsert(place, []).push(entry);
+    }
     return byPlace;
   };
   const running = entriesBy(({ calls }) => calls);

@@ -148,8 +148,9 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     if (test.op === '!' && test.args[0]) noteRethrowingSide(state, test.args[0], no, yes);
     const site = test.site ?? computedAt.get(test);
     const handler = state.errors.find(({ bit }) => bit === test.taint)?.origins[0]?.handler;
-    if (site && onlyThrows(interpreter, yes))
+    if (site && onlyThrows(interpreter, yes)) {
       abortHandling.rethrowing.getOrInsert(site.at, new Set()).add(handler?.at);
+    }
   };
 
   const recordOf = (question: Question, test: Term, site: Site): TestRecord => {

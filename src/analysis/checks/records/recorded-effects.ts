@@ -131,8 +131,9 @@ export class RecordedEffects {
     const { state, site, args, receiver, code, isNew } = call;
     noteResponse(interpreter, callee, call);
     const isWork = state.isOnSuccessPath && code?.isAwaited && isMadeForEffect(call);
-    if (isWork && !onlyObserves(callee, call) && !isOnRequest(callee))
+    if (isWork && !onlyObserves(callee, call) && !isOnRequest(callee)) {
       this.#withOtherWork.add(entrySiteOf(site));
+    }
 
     const describe = (): Effect | undefined => {
       // An argument of another call is compared as a part of that call.

@@ -97,8 +97,9 @@ export class UnknownChanges {
 
   #add(changes: Map<Site, Set<Value>>, { errors }: State, objects: readonly Value[]): void {
     for (const { site } of errors.flatMap(({ origins }) => origins)) {
-      for (const object of objects)
+      for (const object of objects) {
         if (object.kind !== 'constant') changes.getOrInsert(site, new Set()).add(object);
+      }
     }
   }
 

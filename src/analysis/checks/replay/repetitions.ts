@@ -136,8 +136,9 @@ export class Repetitions {
   noteOperation(event: OperationEvent): void {
     const { operation, call, site, invocation, state, payload } = event;
     this.#checkpoints.noteOperation(event);
-    for (const text of payload ? stringsSentBy(event) : [])
+    for (const text of payload ? stringsSentBy(event) : []) {
       this.#strings.getOrInsert(call.begin, new Set()).add(text);
+    }
     if (operation !== 'commit') return;
     const commit = { frame: invocation.frame, heap: state.snapshot(), begin: call.begin };
     this.#commits.set(call, commit).set(site, commit);

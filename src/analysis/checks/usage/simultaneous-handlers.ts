@@ -63,8 +63,9 @@ export class SimultaneousHandlers {
     this.#starts.push(start);
     state.marks |= RUNNING;
     for (const arg of args) {
-      for (const handler of state.get(arg)?.fields.values() ?? [])
+      for (const handler of state.get(arg)?.fields.values() ?? []) {
         this.#ofHandler.getOrInsert(handler, []).push(start);
+      }
       this.#ofHandler.getOrInsert(arg, []).push(start);
     }
   }

@@ -43,8 +43,9 @@ export class Lifetimes implements Observer {
   };
 
   readonly operation = ({ operation, producer }: OperationEvent): void => {
-    if (operation !== 'close')
+    if (operation !== 'close') {
       this.#users.getOrInsert(producer, new Set()).add(this.interpreter.coverage.current);
+    }
   };
 
   /**

@@ -28,8 +28,9 @@ export class ReadinessFlags implements Observer {
   readonly storedShared = ({ isOnSuccessPath, sessions, errors }: State, value: Value, store: Site): void => {
     if (value.kind !== 'constant' || sessions.some(({ begin }) => begin)) return;
     if (isOnSuccessPath) this.#onSuccessPath.add(store);
-    for (const { site } of errors.flatMap(({ origins }) => origins))
+    for (const { site } of errors.flatMap(({ origins }) => origins)) {
       this.#afterFailure.getOrInsert(site, new Set()).add(store);
+    }
   };
 
   /** The write of a flag that follows a connect (`init`), is skipped if that fails, and is tested later. */

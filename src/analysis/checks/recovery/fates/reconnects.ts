@@ -33,8 +33,9 @@ export class Reconnects {
     const creation = creationSiteOf(producer);
     const entry = entrySiteOf(site);
     // A producer that the function creates itself is a new one on each call.
-    if (creation && entrySiteOf(creation) !== entry)
+    if (creation && entrySiteOf(creation) !== entry) {
       this.#producers.getOrInsert(entry, new Set()).add(producer);
+    }
   };
 
   /** The error with its close turned into a reconnect, if the next call makes one. Otherwise unchanged. */

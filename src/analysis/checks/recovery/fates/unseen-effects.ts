@@ -110,8 +110,9 @@ export class UnseenEffects {
 
       const path = writtenPath(call) ?? pathOfTerm(callee);
       const recovers = recoveryNamedBy(path, libraryNameOf(callee)) === 'recovers';
-      if (recovers || this.interpreter.models.isSurfacing(path))
+      if (recovers || this.interpreter.models.isSurfacing(path)) {
         this.#calls.getOrInsert('recovery', new Set()).add(call.site);
+      }
       if (answersCaller(this.interpreter, callee) || looksLikeAnswer(path)) {
         this.#calls.getOrInsert('answer', new Set()).add(call.site);
       } else if (!isHarmlessCall(this.interpreter, callee, call, path)) {
@@ -127,8 +128,9 @@ export class UnseenEffects {
       if (kind !== 'passes-on') return;
       for (const { bit, origins } of errors) {
         if (!(bit & taint)) continue;
-        for (const origin of origins)
+        for (const origin of origins) {
           this.#recipients.getOrInsert(origin.site, []).push({ site, mask: origin.mask });
+        }
       }
     },
   };
