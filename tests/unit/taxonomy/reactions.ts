@@ -88,7 +88,7 @@ ${code}`),
     calls: {
       ...ON_HANDLE,
       begin: 'const tx = await producer.beginTransaction()',
-      sendOffsets: 'await tx.addOffset(job.message)',
+      sendOffsets: 'await tx.addConsumer(job.consumer); await tx.addOffset(job.message)',
     },
     testFor({ inner = [] }) {
       const id = inner.map(({ fields }) => fields['apiId']).find(Boolean);
