@@ -33,6 +33,7 @@ export default {
   ignore: [
     'tests/corpus/programs/**',
     'tests/corpus/fixtures/*services/**',
+    'tests/corpus/fixtures/pairs/**',
     'tests/corpus/fixtures/projects/**',
     'tests/corpus/fixtures/scratch/**',
     'examples/setups/**',
