@@ -57,21 +57,13 @@ export const pathOfCall = (callee: Value, call: Invocation): readonly string[] =
 const addressIn = (value: Value | undefined): string | undefined =>
   value && (fieldNameOf(value) ?? libraryNameOf(value) ?? constantTextOf(value)?.match(/^https?:\S+/)?.[0]);
 
-/** Whether a call is named like an alert, or is made by a function that is, as `notify(error)` is. */
-function isAlert(callee: Value, call: Invocation): boolean {
-  const isAlertingFunction = stackOf(call.frame).some(
-    ({ errors, closure }) => errors.length > 0 && looksLikeAlert([closure.fn.name ?? '']),
-  );
-  return isAlertingFunction || looksLikeAlert(pathOfCall(callee, call), addressIn(call.args[0]));
-}
-
 /** Whether a call of unknown code logs, counts, waits, asks or alerts. */
 export function onlyObserves(callee: Value, call: Invocation): boolean {
   const path = pathOfCall(callee, call);
   const isLikeLogLine = true; // go by the name alone, whatever the arguments are
   const mayWrite = call.code?.isAwaited === true && !looksLikeOnlyLogging(path);
   const logs = loggingNamedBy(path, isLikeLogLine) !== undefined && !mayWrite;
-  return logs || looksLikeWaitOrQuery(path) || isAlert(callee, call);
+  return logs || looksLikeWaitOrQuery(path) || looksLikeAlert(path, addressIn(call.args[0]));
 }
 
 /** Whether a written value is a count, a time, a client, or the promise of a queue. */

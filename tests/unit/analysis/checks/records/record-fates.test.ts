@@ -51,6 +51,14 @@ describe('telling someone of the error', () => {
   });
 });
 
+it('judges a helper that is named like an alert by its body', () => {
+  const code = (body: string): string => `${handling(`${RENEW} await notifyFailure(message, error);`)}
+async function notifyFailure(message, error) { ${body} }`;
+
+  expect(reportCount(RULE, code('await db.insert({ value: message.value, error });'))).toBe(0);
+  expect(reportCount(RULE, code('await alerts.send(error);'))).toBe(1);
+});
+
 it('reports a consumer whose records come through unknown code', () => {
   const code = `${PRELUDE}
 for await (const { topic, partition, message } of db.bridge(consumer)) {
