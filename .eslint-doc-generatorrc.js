@@ -1,9 +1,9 @@
 import '@oxc-node/core/register';
 import { format, resolveConfig } from 'prettier';
 
-const { withErrorTable } = await import('./scripts/docs/mistake-errors.js');
-const { withRecipeLinks } = await import('./scripts/docs/recipe-links.js');
-const { splitIntoGroups } = await import('./scripts/docs/rule-groups.js');
+const { withErrorTable } = await import('./scripts/docs/mistake-errors.ts');
+const { withRecipeLinks } = await import('./scripts/docs/recipe-links.ts');
+const { splitIntoGroups } = await import('./scripts/docs/rule-groups.ts');
 
 /** @type {import('eslint-doc-generator').GenerateOptions} */
 export default {

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { messageCoverage } from './tests/harness/message-coverage/reporter.js';
-import { IS_EXHAUSTIVE } from './tests/harness/thoroughness.js';
+import { messageCoverage } from './tests/harness/message-coverage/reporter.ts';
+import { IS_EXHAUSTIVE } from './tests/harness/thoroughness.ts';
 
 /** The folders of `tests` in each suite. All other folders are in `core`, which `npm test` runs. */
 const SUITES = {

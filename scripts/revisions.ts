@@ -4,7 +4,7 @@ import { execSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { root } from './root.js';
+import { root } from './root.ts';
 
 /** Outside this repository, so that the imports of a checkout do not resolve to our node_modules. */
 export const CACHE = path.resolve(

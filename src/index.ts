@@ -1,14 +1,14 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
-import { hasOversizedTransaction, isFileSkipped, mayHaveUncheckedTransaction } from './analysis/index.js';
-import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './presets.js';
-import { ConfigurationError } from './configuration-error.js';
-import { documentationUrl } from './documentation-url.js';
-import { fingerprint } from './analysis/selection/fingerprint.js';
-import { runnerCommentIn } from './analysis/project/runner-comment.js';
-import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
-import type { Rule as OwnRule } from './rules/create-rule.js';
-import type { RuleName } from './rules/index.js';
+import { hasOversizedTransaction, isFileSkipped, mayHaveUncheckedTransaction } from './analysis/index.ts';
+import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './presets.ts';
+import { ConfigurationError } from './configuration-error.ts';
+import { documentationUrl } from './documentation-url.ts';
+import { fingerprint } from './analysis/selection/fingerprint.ts';
+import { runnerCommentIn } from './analysis/project/runner-comment.ts';
+import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.ts';
+import type { Rule as OwnRule } from './rules/create-rule.ts';
+import type { RuleName } from './rules/index.ts';
 import { loadRules, RULE_METADATA } from '#load-rules';
 
 /** A preset for flat configuration. */

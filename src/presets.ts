@@ -1,4 +1,4 @@
-import type { Rule } from './rules/create-rule.js';
+import type { Rule } from './rules/create-rule.ts';
 import { RULE_METADATA } from '#load-rules';
 
 /** The namespace of the rules in a configuration. */

@@ -1,7 +1,7 @@
 import { loadClients } from '#load-clients';
-import type { ClientId, ClientModule, ModuleShape } from './clients/index.js';
-import { ConfigurationError } from './configuration-error.js';
-import { CATEGORIES, type Category } from './taxonomy/categories.js';
+import type { ClientId, ClientModule, ModuleShape } from './clients/index.ts';
+import { ConfigurationError } from './configuration-error.ts';
+import { CATEGORIES, type Category } from './taxonomy/categories.ts';
 
 /** This plugin's key in a configuration's `settings`. */
 export const SETTINGS_KEY = 'kafka-transactions';

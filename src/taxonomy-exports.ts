@@ -1,4 +1,4 @@
-import { profiles, type ClientId } from './clients/index.js';
+import { profiles, type ClientId } from './clients/index.ts';
 
 /**
  * The table that the rules use, exported for other tools: KIP-1050's categories and rows, and how each client
@@ -30,10 +30,10 @@ export {
   type Operation,
   type Row,
   type RowId,
-} from './taxonomy/index.js';
-export { appearancesOf, type Appearance, type Appearances } from './clients/appearances.js';
-export { rowsCalled, type Called } from './clients/called.js';
-export { rowsSpelled, spellingsOf, type ClientId, type ErrorLayer, type Spellings } from './clients/index.js';
+} from './taxonomy/index.ts';
+export { appearancesOf, type Appearance, type Appearances } from './clients/appearances.ts';
+export { rowsCalled, type Called } from './clients/called.ts';
+export { rowsSpelled, spellingsOf, type ClientId, type ErrorLayer, type Spellings } from './clients/index.ts';
 
 /** A client that the table knows. */
 export interface Client {

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ESLint } from 'eslint';
 import tseslint from 'typescript-eslint';
-import { importPlugin } from './import-plugin.js';
-import { cpuTime, peakMemory } from './measure.js';
-import { median } from './statistics.js';
+import { importPlugin } from './import-plugin.ts';
+import { cpuTime, peakMemory } from './measure.ts';
+import { median } from './statistics.ts';
 
 /** The first lints also load the imports and compile the plugin. */
 const EDITS = { untimed: 2, timed: 5 };

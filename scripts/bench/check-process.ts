@@ -2,7 +2,7 @@
 
 import { readFileSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { cpuTime, peakMemory } from './measure.js';
+import { cpuTime, peakMemory } from './measure.ts';
 
 const {
   cwd,

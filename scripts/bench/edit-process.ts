@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { ESLint, type Linter } from 'eslint';
 import { globSync } from 'tinyglobby';
 import tseslint from 'typescript-eslint';
-import { importPlugin } from './import-plugin.js';
+import { importPlugin } from './import-plugin.ts';
 
 export interface Job {
   readonly cwd: string;

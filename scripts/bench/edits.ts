@@ -2,10 +2,10 @@
 
 import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
-import type { Job, Result } from './edit-process.js';
-import { COMPILED } from './measure.js';
-import { median, withRange } from './statistics.js';
-import { table } from '../table.js';
+import type { Job, Result } from './edit-process.ts';
+import { COMPILED } from './measure.ts';
+import { median, withRange } from './statistics.ts';
+import { table } from '../table.ts';
 
 const EDITS_PER_ROUND = 5;
 const CHECKPOINTS = [100, 500, 1000];

@@ -3,9 +3,9 @@
 
 import { readFileSync } from 'node:fs';
 import { Linter } from 'eslint';
-import { importPlugin } from './import-plugin.js';
-import { peakMemory } from './measure.js';
-import { timedConfig } from './timed-config.js';
+import { importPlugin } from './import-plugin.ts';
+import { peakMemory } from './measure.ts';
+import { timedConfig } from './timed-config.ts';
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as { warmUp: string; text: string; rule: string };
 const plugin = await importPlugin();

@@ -3,8 +3,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { measure, type Usage } from './measure.js';
-import { table } from '../table.js';
+import { measure, type Usage } from './measure.ts';
+import { table } from '../table.ts';
 
 const FACTOR = 10;
 const TIME_LIMIT_MS = 60_000;

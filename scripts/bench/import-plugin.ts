@@ -1,5 +1,5 @@
 import { pathToFileURL } from 'node:url';
-import type plugin from '../../src/index.js';
+import type plugin from '../../src/index.ts';
 
 const NAME = 'eslint-plugin-kafka-transactions';
 

@@ -4,11 +4,11 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { root } from '../root.js';
-import { measure } from './measure.js';
-import { inTemporaryFolder } from './projects.js';
-import { table } from '../table.js';
-import { senderOf, WRAPPER } from './wrapper-sources.js';
+import { root } from '../root.ts';
+import { measure } from './measure.ts';
+import { inTemporaryFolder } from './projects.ts';
+import { table } from '../table.ts';
+import { senderOf, WRAPPER } from './wrapper-sources.ts';
 
 type Files = (readonly [name: string, text: string])[];
 

@@ -1,12 +1,12 @@
 // What a commit hook and an edit of a caller cost in the patched projects of large-projects.json.
 
 import { setTimeout } from 'node:timers/promises';
-import { inPatchedCopy } from '../compare/large-projects.js';
+import { inPatchedCopy } from '../compare/large-projects.ts';
 import LARGE_PROJECTS from '../compare/large-projects.json' with { type: 'json' };
-import { root } from '../root.js';
-import { table } from '../table.js';
-import { measure, type Usage } from './measure.js';
-import { withRange } from './statistics.js';
+import { root } from '../root.ts';
+import { table } from '../table.ts';
+import { measure, type Usage } from './measure.ts';
+import { withRange } from './statistics.ts';
 
 /** For each project, a widely imported file without Kafka, and a costly caller of the publisher. */
 export const CASES = {

@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { ESLint } from 'eslint';
-import { importPlugin } from './import-plugin.js';
-import { cpuTime, peakMemory } from './measure.js';
+import { importPlugin } from './import-plugin.ts';
+import { cpuTime, peakMemory } from './measure.ts';
 
 export interface Job {
   readonly setup: keyof typeof SETUPS;

@@ -3,10 +3,10 @@
 import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root } from '../root.js';
-import type { Job } from './lint-process.js';
-import { measure } from './measure.js';
-import { table } from '../table.js';
+import { root } from '../root.ts';
+import type { Job } from './lint-process.ts';
+import { measure } from './measure.ts';
+import { table } from '../table.ts';
 
 type Setup = Job['setup'];
 

@@ -2,10 +2,10 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { measure, type Usage } from './measure.js';
-import type { Job } from './repository-process.js';
-import { geometricMean, median, withRange } from './statistics.js';
-import { table } from '../table.js';
+import { measure, type Usage } from './measure.ts';
+import type { Job } from './repository-process.ts';
+import { geometricMean, median, withRange } from './statistics.ts';
+import { table } from '../table.ts';
 
 /** The repository in a folder, or the checkouts in it if it is none. */
 export function checkoutsIn(path: string) {

@@ -4,10 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { ESLint, type Linter } from 'eslint';
 import tseslint from 'typescript-eslint';
-import { importPlugin } from './import-plugin.js';
-import { COMPILED, cpuTime, peakMemory } from './measure.js';
-import { timedConfig } from './timed-config.js';
-import { tsconfigFor } from './tsconfig-for.js';
+import { importPlugin } from './import-plugin.ts';
+import { COMPILED, cpuTime, peakMemory } from './measure.ts';
+import { timedConfig } from './timed-config.ts';
+import { tsconfigFor } from './tsconfig-for.ts';
 
 export interface Job {
   readonly cwd: string;

@@ -5,14 +5,14 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { ESLint } from 'eslint';
 import { build } from 'tsdown';
-import { buildOf } from '../revisions.js';
-import { benchEdits, benchMemory } from './edits.js';
-import { COMPILED } from './measure.js';
-import { benchGrowth } from './growth.js';
-import { benchInstalled } from './installed.js';
-import { benchLarge } from './large.js';
-import { benchNoKafka, benchStartup } from './projects.js';
-import { benchRepositories, checkoutsIn } from './repositories.js';
+import { buildOf } from '../revisions.ts';
+import { benchEdits, benchMemory } from './edits.ts';
+import { COMPILED } from './measure.ts';
+import { benchGrowth } from './growth.ts';
+import { benchInstalled } from './installed.ts';
+import { benchLarge } from './large.ts';
+import { benchNoKafka, benchStartup } from './projects.ts';
+import { benchRepositories, checkoutsIn } from './repositories.ts';
 
 const PARTS: Readonly<Record<string, (rounds: number, against?: string) => string>> = {
   startup: benchStartup,

@@ -1,5 +1,5 @@
 import type { ESLint, Linter, Rule } from 'eslint';
-import { cpuTime } from './measure.js';
+import { cpuTime } from './measure.ts';
 
 /**
  * A configuration with every rule of a plugin, under the namespace `timed`.

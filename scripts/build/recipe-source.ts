@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { RECIPE_HEADINGS, RECIPE_PAGES, type RecipeClient, type RecipeName } from '../../src/cli/recipes.js';
-import { root } from '../root.js';
+import { RECIPE_HEADINGS, RECIPE_PAGES, type RecipeClient, type RecipeName } from '../../src/cli/recipes.ts';
+import { root } from '../root.ts';
 
 /** The TypeScript block under a heading of a page in docs/recipes. */
 function blockUnder(page: string, heading: string): string {

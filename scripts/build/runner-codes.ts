@@ -1,8 +1,8 @@
 // The error codes at the end of a printed runner, from the taxonomy.
 
-import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
-import { profileOf } from '../../src/clients/index.js';
-import { categoryOf, OPERATIONS, rowOf, rows, type Category, type RowId } from '../../src/taxonomy/index.js';
+import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.ts';
+import { profileOf } from '../../src/clients/index.ts';
+import { categoryOf, OPERATIONS, rowOf, rows, type Category, type RowId } from '../../src/taxonomy/index.ts';
 
 const having =
   (category: Category) =>

@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { root } from '../root.js';
-import { runnerCodes } from './runner-codes.js';
+import { root } from '../root.ts';
+import { runnerCodes } from './runner-codes.ts';
 
 export const RUNNER_CLIENTS = ['kafkajs', 'confluent', 'rdkafka', 'platformatic'] as const;
 

@@ -1,5 +1,5 @@
 // The last step of the build: writes the files of dist that are not code.
 
-import './write-recipes.js';
-import './write-runners.js';
-import './write-rule-metadata.js';
+import './write-recipes.ts';
+import './write-runners.ts';
+import './write-rule-metadata.ts';

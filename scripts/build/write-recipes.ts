@@ -2,9 +2,9 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { RECIPE_CLIENTS, RECIPE_NAMES } from '../../src/cli/recipes.js';
-import { moduleFormsOf } from './module-forms.js';
-import { recipeSource } from './recipe-source.js';
+import { RECIPE_CLIENTS, RECIPE_NAMES } from '../../src/cli/recipes.ts';
+import { moduleFormsOf } from './module-forms.ts';
+import { recipeSource } from './recipe-source.ts';
 
 const OUTPUT = path.join(import.meta.dirname, '../../dist/recipes');
 

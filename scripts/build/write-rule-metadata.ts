@@ -3,8 +3,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RULE_METADATA } from '../../src/rules/load-rules.js';
-import { root } from '../root.js';
+import { RULE_METADATA } from '../../src/rules/load-rules.ts';
+import { root } from '../root.ts';
 
 // The links depend on where the package is installed.
 const json = JSON.stringify(RULE_METADATA, (key, value: unknown) => (key === 'url' ? undefined : value));

@@ -3,8 +3,8 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { moduleFormsOf } from './module-forms.js';
-import { RUNNER_CLIENTS, runnerSource } from './runner-source.js';
+import { moduleFormsOf } from './module-forms.ts';
+import { RUNNER_CLIENTS, runnerSource } from './runner-source.ts';
 
 const OUTPUT = path.join(import.meta.dirname, '../../dist/runners');
 

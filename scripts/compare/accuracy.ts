@@ -1,11 +1,11 @@
 // The accuracy figures of one build, as Markdown.
 
-import { notePlace, unsafeFixOf, type Report } from '../../src/cli/check/result.js';
-import { table } from '../table.js';
-import { codeBlock } from './code-block.js';
-import type { Label, Repository } from './repositories.js';
-import type { CheckRun } from './run-check.js';
-import type { Variant } from './services.js';
+import { notePlace, unsafeFixOf, type Report } from '../../src/cli/check/result.ts';
+import { table } from '../table.ts';
+import { codeBlock } from './code-block.ts';
+import type { Label, Repository } from './repositories.ts';
+import type { CheckRun } from './run-check.ts';
+import type { Variant } from './services.ts';
 
 export const MAIN_RULES = [
   'no-transactional-send-retry',

@@ -2,10 +2,10 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { diffArrays } from 'diff';
-import { table } from '../table.js';
-import { codeBlock } from './code-block.js';
-import { entriesOf, linesOf, type Entry } from './entries.js';
-import type { CheckRun } from './run-check.js';
+import { table } from '../table.ts';
+import { codeBlock } from './code-block.ts';
+import { entriesOf, linesOf, type Entry } from './entries.ts';
+import type { CheckRun } from './run-check.ts';
 
 export interface Comparison {
   readonly name: string;

@@ -1,7 +1,7 @@
 // The results of `check` as text that does not depend on the machine.
 
-import { notePlace, type TextEdit, type RecipePointer, type Report } from '../../src/cli/check/result.js';
-import type { CheckRun } from './run-check.js';
+import { notePlace, type TextEdit, type RecipePointer, type Report } from '../../src/cli/check/result.ts';
+import type { CheckRun } from './run-check.ts';
 
 /** A report, a note, or a file that could not be checked. */
 export interface Entry {

@@ -1,10 +1,10 @@
 // The cost and the results of one build on the large projects, as Markdown.
 
 import path from 'node:path';
-import { notePlace } from '../../src/cli/check/result.js';
-import { table } from '../table.js';
-import { labelText, listing, MAIN_RULES, matchLabels } from './accuracy.js';
-import type { LargeRun } from './large-projects.js';
+import { notePlace } from '../../src/cli/check/result.ts';
+import { table } from '../table.ts';
+import { labelText, listing, MAIN_RULES, matchLabels } from './accuracy.ts';
+import type { LargeRun } from './large-projects.ts';
 
 const rowOf = (run: LargeRun): string[] => [
   run.project.name,

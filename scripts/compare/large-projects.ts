@@ -5,9 +5,9 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { applyPatch, type Patch } from './patches.js';
-import { checkoutOf, type Source } from './repositories.js';
-import { runCheck, type CheckRun, type MeasuredRun } from './run-check.js';
+import { applyPatch, type Patch } from './patches.ts';
+import { checkoutOf, type Source } from './repositories.ts';
+import { runCheck, type CheckRun, type MeasuredRun } from './run-check.ts';
 
 export interface LargeProject extends Source {
   /** The parts that are copied. All paths here are relative to the repository. */

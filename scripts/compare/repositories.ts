@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { CACHE, cloneOnce, git } from '../revisions.js';
+import { CACHE, cloneOnce, git } from '../revisions.ts';
 
 export interface Label {
   readonly file: string;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import type { CheckResult } from '../../src/cli/check/result.js';
+import type { CheckResult } from '../../src/cli/check/result.ts';
 
 export interface CheckRun extends Pick<CheckResult, 'reports' | 'notes' | 'errors'> {
   /** Undefined if the build does not count them. */

@@ -2,18 +2,18 @@
 
 import { statSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { buildOf, CACHE } from '../revisions.js';
-import { root } from '../root.js';
-import { repositoryAccuracy, serviceAccuracy } from './accuracy.js';
-import { codeBlock } from './code-block.js';
-import { differencesText, type Comparison } from './differences.js';
-import { largeProjectFigures } from './large-figures.js';
-import { inPatchedCopy, measureLargeProject } from './large-projects.js';
+import { buildOf, CACHE } from '../revisions.ts';
+import { root } from '../root.ts';
+import { repositoryAccuracy, serviceAccuracy } from './accuracy.ts';
+import { codeBlock } from './code-block.ts';
+import { differencesText, type Comparison } from './differences.ts';
+import { largeProjectFigures } from './large-figures.ts';
+import { inPatchedCopy, measureLargeProject } from './large-projects.ts';
 import LARGE_PROJECTS from './large-projects.json' with { type: 'json' };
-import { checkoutOf } from './repositories.js';
+import { checkoutOf } from './repositories.ts';
 import REPOSITORIES from './repositories.json' with { type: 'json' };
-import { runCheck, type CheckRun } from './run-check.js';
-import { checkServices, VARIANTS } from './services.js';
+import { runCheck, type CheckRun } from './run-check.ts';
+import { checkServices, VARIANTS } from './services.ts';
 
 const HELP = `Usage: npm run compare -- [options] [services] [repositories] [large] [OWNER/NAME...]
 

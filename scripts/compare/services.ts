@@ -4,8 +4,8 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { root } from '../root.js';
-import { runCheck, type CheckRun } from './run-check.js';
+import { root } from '../root.ts';
+import { runCheck, type CheckRun } from './run-check.ts';
 
 interface Slip {
   readonly name: string;

@@ -2,7 +2,7 @@
 // purpose.
 
 import { spawnSync } from 'node:child_process';
-import { root } from '../root.js';
+import { root } from '../root.ts';
 
 const SERVICES = ['examples/order-service', 'examples/enrichment-pipeline'];
 

@@ -1,8 +1,8 @@
 // Builds the page behind docs/images/editor.png: an example with ESLint's reports, styled like an editor.
 
 import { ESLint, type Linter } from 'eslint';
-import plugin from '../../src/index.js';
-import { root } from '../root.js';
+import plugin from '../../src/index.ts';
+import { root } from '../root.ts';
 
 type LintMessage = Linter.LintMessage;
 

@@ -6,7 +6,7 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { root } from '../root.js';
+import { root } from '../root.ts';
 
 const TERMINAL = ['src/mistakes/place-order.ts'];
 const PAGE = ['src/mistakes/place-order.ts', 'src/mistakes/cancel-order.ts', 'src/correct/place-order.ts'];

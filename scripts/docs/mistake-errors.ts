@@ -9,7 +9,7 @@ import {
   SKIPPED_RECOVERY,
   type Category,
   type Mistake,
-} from '../../src/taxonomy/index.js';
+} from '../../src/taxonomy/index.ts';
 
 const MISTAKES: Readonly<Partial<Record<string, Mistake>>> = {
   'no-transactional-send-retry': RESEND,

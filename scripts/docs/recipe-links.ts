@@ -1,6 +1,6 @@
 // The line at the top of each rule's page that links to the recovery page and the recipes.
 
-import { RECIPE_PAGES } from '../../src/cli/recipes.js';
+import { RECIPE_PAGES } from '../../src/cli/recipes.ts';
 
 const HEADER_END = '<!-- end auto-generated rule header -->';
 const LABELS = {

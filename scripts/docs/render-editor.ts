@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { root } from '../root.js';
-import { editorPage } from './editor-picture.js';
+import { root } from '../root.ts';
+import { editorPage } from './editor-picture.ts';
 
 const folder = join(root, 'docs/images');
 const page = join(folder, 'editor.html');

@@ -4,9 +4,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { startChromium } from '../../tests/harness/map/chromium.js';
-import { root } from '../root.js';
-import { mapPages } from './map-pictures.js';
+import { startChromium } from '../../tests/harness/map/chromium.ts';
+import { root } from '../root.ts';
+import { mapPages } from './map-pictures.ts';
 
 const images = join(root, 'docs', 'images');
 mkdirSync(images, { recursive: true });

@@ -1,6 +1,6 @@
 // The groups of the README's table of rules.
 
-import type { RuleName } from '../../src/rules/index.js';
+import type { RuleName } from '../../src/rules/index.ts';
 
 interface RuleGroup {
   readonly title: string;

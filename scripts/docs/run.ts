@@ -1,15 +1,15 @@
 // `npm run docs`: writes the generated parts of the manual.
 
 import { execSync } from 'node:child_process';
-import { root } from '../root.js';
+import { root } from '../root.ts';
 
 const PARTS: Readonly<Record<string, () => unknown>> = {
   rules: () => execSync('eslint-doc-generator', { cwd: root, stdio: 'inherit' }),
-  taxonomy: () => import('./write-taxonomy.js'),
+  taxonomy: () => import('./write-taxonomy.ts'),
   // This needs Chromium, so it runs only if it is named.
   async pictures() {
-    await import('./render-maps.js');
-    await import('./render-editor.js');
+    await import('./render-maps.ts');
+    await import('./render-editor.ts');
   },
 };
 

@@ -1,7 +1,7 @@
 import { format } from 'prettier';
-import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
-import { profiles, spellingsOf } from '../../src/clients/index.js';
-import { CATEGORY_OVERRIDES, type CategoryOverride } from '../../src/clients/overrides.js';
+import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.ts';
+import { profiles, spellingsOf } from '../../src/clients/index.ts';
+import { CATEGORY_OVERRIDES, type CategoryOverride } from '../../src/clients/overrides.ts';
 import {
   CATEGORIES,
   categoryDoc,
@@ -12,7 +12,7 @@ import {
   stateAfter,
   type Operation,
   type Row,
-} from '../../src/taxonomy/index.js';
+} from '../../src/taxonomy/index.ts';
 
 /** A Markdown table of a head and rows of cells. */
 function table(head: readonly string[], body: readonly (readonly string[])[]): string {

@@ -10,9 +10,9 @@ import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { DIALECTS } from '../../tests/generated/oracle/generated/dialects/index.js';
-import { distinctPrograms } from '../../tests/generated/oracle/generated/search.js';
-import { failuresOf, NOTHING, sum, summaryOf } from '../../tests/generated/oracle/generated/tally.js';
+import { DIALECTS } from '../../tests/generated/oracle/generated/dialects/index.ts';
+import { distinctPrograms } from '../../tests/generated/oracle/generated/search.ts';
+import { failuresOf, NOTHING, sum, summaryOf } from '../../tests/generated/oracle/generated/tally.ts';
 
 const OTHER_CLIENTS_SHARE = 0.075;
 /** How many programs a worker gets at a time. */

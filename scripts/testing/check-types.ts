@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { root } from '../root.js';
+import { root } from '../root.ts';
 
 const PROJECTS = [
   '.',

@@ -7,7 +7,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { root } from '../root.js';
+import { root } from '../root.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'package with spaces-'));
 

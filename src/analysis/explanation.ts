@@ -1,13 +1,13 @@
 /* What the `explain` command prints, as read-only data. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { ClientId } from '../clients/index.js';
-import type { SilenceKind } from './checks/silence-reason.js';
-import type { FindingKind } from './checks/finding-kind.js';
-import type { EntryKind } from './engine/entry-points/entry-kinds.js';
-import type { PathEnd } from './engine/interpreter.js';
-import type { Operation, RowId } from '../taxonomy/index.js';
-import type { Finding } from './result.js';
-import type { UnseenReason } from './timeline-result.js';
+import type { ClientId } from '../clients/index.ts';
+import type { SilenceKind } from './checks/silence-reason.ts';
+import type { FindingKind } from './checks/finding-kind.ts';
+import type { EntryKind } from './engine/entry-points/entry-kinds.ts';
+import type { PathEnd } from './engine/interpreter.ts';
+import type { Operation, RowId } from '../taxonomy/index.ts';
+import type { Finding } from './result.ts';
+import type { UnseenReason } from './timeline-result.ts';
 
 /** A line of any file of the project. The path is absolute. */
 export interface FileLine {

@@ -1,8 +1,8 @@
 /* The timelines of a file as read-only data: for each transaction, what the program does after each error. */
-import type { FindingKind } from './checks/finding-kind.js';
+import type { FindingKind } from './checks/finding-kind.ts';
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { ClientId } from '../clients/index.js';
-import type { VariantTable } from './domain/variants.js';
+import type { ClientId } from '../clients/index.ts';
+import type { VariantTable } from './domain/variants.ts';
 
 /** One action of a path after an error. */
 export type StepKind =

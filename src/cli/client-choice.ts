@@ -3,13 +3,13 @@
  * project's package.json.
  */
 import path from 'node:path';
-import { profileOf } from '../clients/index.js';
-import { forksOf } from '../clients/forks.js';
-import { foldersUpTo, isFile } from '../analysis/project/file-system.js';
-import { dependenciesIn, manifestIn, manifestProblemIn } from '../analysis/project/resolution/manifest.js';
-import { repositoryOf } from './paths.js';
-import { RECIPE_CLIENTS, type RecipeClient } from './recipes.js';
-import { UsageError } from './usage-error.js';
+import { profileOf } from '../clients/index.ts';
+import { forksOf } from '../clients/forks.ts';
+import { foldersUpTo, isFile } from '../analysis/project/file-system.ts';
+import { dependenciesIn, manifestIn, manifestProblemIn } from '../analysis/project/resolution/manifest.ts';
+import { repositoryOf } from './paths.ts';
+import { RECIPE_CLIENTS, type RecipeClient } from './recipes.ts';
+import { UsageError } from './usage-error.ts';
 
 const withForks = (name: string): readonly string[] => [name, ...forksOf(name)];
 

@@ -1,11 +1,11 @@
 /* Reads the scripts of Vue, Svelte and Astro files. They are not analysed, only searched for transactions. */
 import type { Linter } from 'eslint';
-import { readSource } from '../analysis/project/file-system.js';
-import { typescriptParser } from '../analysis/project/typescript-parser.js';
-import { relativePath } from '../support/relative-path.js';
-import type { Configuration } from './configuration.js';
-import type { SourceFile } from './source-file.js';
-import { DEFAULT_RULE_IDS } from './rule-ids.js';
+import { readSource } from '../analysis/project/file-system.ts';
+import { typescriptParser } from '../analysis/project/typescript-parser.ts';
+import { relativePath } from '../support/relative-path.ts';
+import type { Configuration } from './configuration.ts';
+import type { SourceFile } from './source-file.ts';
+import { DEFAULT_RULE_IDS } from './rule-ids.ts';
 
 /** Matches Astro's front matter (group 1) or a script element (group 2), whose attributes may contain `>`. */
 const SCRIPT = /^\s*---\r?\n([^]*?)\n---|<script\b(?:"[^"]*"|'[^']*'|[^'">])*>([^]*?)<\/script/dg;

@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { ESLint, Linter } from 'eslint';
 import manifest from '../../package.json' with { type: 'json' };
-import { NAMESPACE } from '../presets.js';
-import { installedESLint, linterClasses } from '../analysis/project/linter.js';
-import { typescriptParser } from '../analysis/project/typescript-parser.js';
-import { SETTINGS_KEY, settingsOf } from '../settings.js';
-import { oncePer } from '../support/memoize.js';
-import { relativePath } from '../support/relative-path.js';
-import { reasonOf, UsageError } from './usage-error.js';
-import { isOwnId, nameInId, type RuleIds } from './rule-ids.js';
+import { NAMESPACE } from '../presets.ts';
+import { installedESLint, linterClasses } from '../analysis/project/linter.ts';
+import { typescriptParser } from '../analysis/project/typescript-parser.ts';
+import { SETTINGS_KEY, settingsOf } from '../settings.ts';
+import { oncePer } from '../support/memoize.ts';
+import { relativePath } from '../support/relative-path.ts';
+import { reasonOf, UsageError } from './usage-error.ts';
+import { isOwnId, nameInId, type RuleIds } from './rule-ids.ts';
 
 /** The options of every command that reads source files. */
 export const CONFIGURATION_OPTIONS = {

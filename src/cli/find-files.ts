@@ -2,13 +2,13 @@
 import { readdirSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
 import { Minimatch } from 'minimatch';
-import { realPathOf } from '../analysis/project/file-system.js';
-import { isIgnored, ignoreListOf, type Ignored } from '../analysis/project/ignore-lists.js';
-import { relativePath, withForwardSlashes } from '../support/relative-path.js';
-import { isComponent } from './component-file.js';
-import { ignoredIn } from './ignored-paths.js';
-import { argumentPathOf, statOf } from './paths.js';
-import { reasonOf, UsageError } from './usage-error.js';
+import { realPathOf } from '../analysis/project/file-system.ts';
+import { isIgnored, ignoreListOf, type Ignored } from '../analysis/project/ignore-lists.ts';
+import { relativePath, withForwardSlashes } from '../support/relative-path.ts';
+import { isComponent } from './component-file.ts';
+import { ignoredIn } from './ignored-paths.ts';
+import { argumentPathOf, statOf } from './paths.ts';
+import { reasonOf, UsageError } from './usage-error.ts';
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|[jt]sx)$/;
 

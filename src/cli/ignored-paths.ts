@@ -1,9 +1,9 @@
 /* Decides which paths a search leaves out. Git is asked if possible, as only it knows what is tracked. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { listsAbove, listsFor, type Ignored } from '../analysis/project/ignore-lists.js';
-import { listedByGit } from './git-files.js';
-import { repositoryOf } from './paths.js';
+import { listsAbove, listsFor, type Ignored } from '../analysis/project/ignore-lists.ts';
+import { listedByGit } from './git-files.ts';
+import { repositoryOf } from './paths.ts';
 
 /** Undefined if git cannot be asked, or ignores the whole folder. */
 function ignoredByGit(folder: string): Set<string> | undefined {

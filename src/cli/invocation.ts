@@ -6,9 +6,9 @@
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { foldersUpTo, isFile, isInside, realPathOf } from '../analysis/project/file-system.js';
-import { manifestIn } from '../analysis/project/resolution/manifest.js';
-import { relativePath, withForwardSlashes } from '../support/relative-path.js';
+import { foldersUpTo, isFile, isInside, realPathOf } from '../analysis/project/file-system.ts';
+import { manifestIn } from '../analysis/project/resolution/manifest.ts';
+import { relativePath, withForwardSlashes } from '../support/relative-path.ts';
 
 export const PROGRAM = 'kafka-transactions';
 

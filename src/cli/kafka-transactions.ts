@@ -1,6 +1,6 @@
-import { invocationOf } from './invocation.js';
-import { run } from './run.js';
-import { reasonOf } from './usage-error.js';
+import { invocationOf } from './invocation.ts';
+import { run } from './run.ts';
+import { reasonOf } from './usage-error.ts';
 
 let hasLostOutput = false;
 

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { withVisibleControls } from './terminal/control-characters.js';
-import type { Io } from './terminal/io.js';
-import { reasonOf, UsageError } from './usage-error.js';
+import { withVisibleControls } from './terminal/control-characters.ts';
+import type { Io } from './terminal/io.ts';
+import { reasonOf, UsageError } from './usage-error.ts';
 
 /**
  * Escapes what a CI runner would execute in a log: `::` at the start of a line, and `##[`, `##vso[` or

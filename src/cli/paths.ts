@@ -1,7 +1,7 @@
 import { existsSync, statSync, type Stats } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { foldersUpTo, isInside, realPathOf } from '../analysis/project/file-system.js';
-import { projectRootOf } from '../analysis/project/resolution/project-root.js';
+import { foldersUpTo, isInside, realPathOf } from '../analysis/project/file-system.ts';
+import { projectRootOf } from '../analysis/project/resolution/project-root.ts';
 
 /**
  * The path of an argument. One that reaches the working directory through a link, as `$PWD` can, is spelled

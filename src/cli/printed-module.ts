@@ -4,13 +4,13 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { mayHaveRelease } from '../analysis/project/installed/releases.js';
-import { chooseClient, javaScriptFlagAt, type ClientChoice } from './client-choice.js';
-import { packageFolder } from './invocation.js';
-import { writeMessages } from './output.js';
-import type { RecipeClient } from './recipes.js';
-import type { Io } from './terminal/io.js';
-import { UsageError } from './usage-error.js';
+import { mayHaveRelease } from '../analysis/project/installed/releases.ts';
+import { chooseClient, javaScriptFlagAt, type ClientChoice } from './client-choice.ts';
+import { packageFolder } from './invocation.ts';
+import { writeMessages } from './output.ts';
+import type { RecipeClient } from './recipes.ts';
+import type { Io } from './terminal/io.ts';
+import { UsageError } from './usage-error.ts';
 
 export const MODULE_OPTIONS = {
   client: { type: 'string' },

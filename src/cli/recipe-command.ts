@@ -1,8 +1,8 @@
 /* `kafka-transactions recipe`: prints one recipe as a module, or a client's page of the manual. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { packageFolder } from './invocation.js';
-import { parsed } from './options.js';
+import { packageFolder } from './invocation.ts';
+import { parsed } from './options.ts';
 import {
   chooseModule,
   MODULE_OPTIONS,
@@ -10,7 +10,7 @@ import {
   moduleText,
   writeCaveats,
   type ModuleChoice,
-} from './printed-module.js';
+} from './printed-module.ts';
 import {
   CLIENT_RECIPE_NAMES,
   RECIPE_CLIENTS,
@@ -18,10 +18,10 @@ import {
   RECIPE_NAMES,
   RECIPE_PAGES,
   type RecipeName,
-} from './recipes.js';
-import { withoutLocalLinks } from './rule-pages.js';
-import type { Io } from './terminal/io.js';
-import { UsageError } from './usage-error.js';
+} from './recipes.ts';
+import { withoutLocalLinks } from './rule-pages.ts';
+import type { Io } from './terminal/io.ts';
+import { UsageError } from './usage-error.ts';
 
 const RECIPE_HELP = `Usage: kafka-transactions recipe [options] [${RECIPE_NAMES.join('|')}]
 

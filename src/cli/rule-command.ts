@@ -1,9 +1,9 @@
-import plugin from '../index.js';
-import { RULE_HELP } from './help.js';
-import { parsed } from './options.js';
-import { pageOf, ruleNamed } from './rule-pages.js';
-import type { Io } from './terminal/io.js';
-import { UsageError } from './usage-error.js';
+import plugin from '../index.ts';
+import { RULE_HELP } from './help.ts';
+import { parsed } from './options.ts';
+import { pageOf, ruleNamed } from './rule-pages.ts';
+import type { Io } from './terminal/io.ts';
+import { UsageError } from './usage-error.ts';
 
 /** `kafka-transactions rule`: returns the exit code. */
 export function ruleCommand(args: readonly string[], { stdout }: Io): number {

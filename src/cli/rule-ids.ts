@@ -2,7 +2,7 @@
  * A project may register the plugin under any prefix, as in `plugins: { kafka: plugin }`. Its comments and
  * its baseline then use that prefix.
  */
-import { NAMESPACE } from '../presets.js';
+import { NAMESPACE } from '../presets.ts';
 
 export interface RuleIds {
   /** The plugin's prefixes in one file. The first is the default. */

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { NAMESPACE } from '../presets.js';
-import { installedPageOf } from '../documentation-url.js';
-import plugin from '../index.js';
-import { UsageError } from './usage-error.js';
+import { NAMESPACE } from '../presets.ts';
+import { installedPageOf } from '../documentation-url.ts';
+import plugin from '../index.ts';
+import { UsageError } from './usage-error.ts';
 
 /** The name of a rule, given with or without its namespace. */
 export function ruleNamed(given: string): string {

@@ -1,17 +1,17 @@
 import manifest from '../../package.json' with { type: 'json' };
-import { asOneRun } from '../analysis/project/snapshot.js';
-import { checkCommand } from './check/command.js';
-import { explainCommand } from './explain/explain-command.js';
-import { HELP } from './help.js';
-import { mapCommand } from './map/map-command.js';
-import { HelpRequest, parsed } from './options.js';
-import { writeMessages } from './output.js';
-import { recipeCommand } from './recipe-command.js';
-import { ruleCommand } from './rule-command.js';
-import { runnerCommand } from './runner-command.js';
-import { taxonomyCommand } from './taxonomy-command.js';
-import type { Io } from './terminal/io.js';
-import { UsageError } from './usage-error.js';
+import { asOneRun } from '../analysis/project/snapshot.ts';
+import { checkCommand } from './check/command.ts';
+import { explainCommand } from './explain/explain-command.ts';
+import { HELP } from './help.ts';
+import { mapCommand } from './map/map-command.ts';
+import { HelpRequest, parsed } from './options.ts';
+import { writeMessages } from './output.ts';
+import { recipeCommand } from './recipe-command.ts';
+import { ruleCommand } from './rule-command.ts';
+import { runnerCommand } from './runner-command.ts';
+import { taxonomyCommand } from './taxonomy-command.ts';
+import type { Io } from './terminal/io.ts';
+import { UsageError } from './usage-error.ts';
 
 const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => number | Promise<number>>> = {
   check: checkCommand,

@@ -3,17 +3,17 @@
  * dist/runners.
  */
 import manifest from '../../package.json' with { type: 'json' };
-import { PACKAGED_CLIENTS } from './client-choice.js';
-import { parsed } from './options.js';
+import { PACKAGED_CLIENTS } from './client-choice.ts';
+import { parsed } from './options.ts';
 import {
   chooseModule,
   MODULE_OPTIONS,
   moduleOptionsHelp,
   moduleText,
   writeCaveats,
-} from './printed-module.js';
-import type { Io } from './terminal/io.js';
-import { UsageError } from './usage-error.js';
+} from './printed-module.ts';
+import type { Io } from './terminal/io.ts';
+import { UsageError } from './usage-error.ts';
 
 const RUNNER_HELP = `Usage: kafka-transactions runner [options] > src/transaction-runner.ts
 

@@ -1,12 +1,12 @@
 /* Reads all the files that the arguments of a command name. */
-import { MAX_SCANNED_BYTES } from '../analysis/coverage-limits.js';
-import { readSource } from '../analysis/project/file-system.js';
-import { mentionsKafkaApi } from '../analysis/name-guesses/kafka.js';
-import type { Configuration } from './configuration.js';
-import { findFiles } from './find-files.js';
-import type { Progress } from './terminal/progress.js';
-import { readSourceFile, type SkippedFile, type SourceFile } from './source-file.js';
-import { UsageError } from './usage-error.js';
+import { MAX_SCANNED_BYTES } from '../analysis/coverage-limits.ts';
+import { readSource } from '../analysis/project/file-system.ts';
+import { mentionsKafkaApi } from '../analysis/name-guesses/kafka.ts';
+import type { Configuration } from './configuration.ts';
+import { findFiles } from './find-files.ts';
+import type { Progress } from './terminal/progress.ts';
+import { readSourceFile, type SkippedFile, type SourceFile } from './source-file.ts';
+import { UsageError } from './usage-error.ts';
 
 export interface Selection {
   /** Files, folders and globs. */

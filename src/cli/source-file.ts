@@ -7,17 +7,17 @@ import { readFileSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
-import { SKIP_REASONS, type SkipReason } from '../analysis/selection/plan.js';
-import { generatedKindOf, showsTransaction, type GeneratedKind } from '../analysis/project/generated-code.js';
-import { isTestFile } from '../analysis/project/test-files.js';
-import { skipReasonOf, usesTypes, type FileContext } from '../analysis/index.js';
-import { ConfigurationError } from '../configuration-error.js';
-import { isInside } from '../analysis/project/file-system.js';
-import { typescriptParser } from '../analysis/project/typescript-parser.js';
-import { relativePath } from '../support/relative-path.js';
-import { withoutTypes, type Configuration, type FileConfig } from './configuration.js';
-import { reasonOf, UsageError } from './usage-error.js';
-import { idOfRule, isOwnId, nameInId } from './rule-ids.js';
+import { SKIP_REASONS, type SkipReason } from '../analysis/selection/plan.ts';
+import { generatedKindOf, showsTransaction, type GeneratedKind } from '../analysis/project/generated-code.ts';
+import { isTestFile } from '../analysis/project/test-files.ts';
+import { skipReasonOf, usesTypes, type FileContext } from '../analysis/index.ts';
+import { ConfigurationError } from '../configuration-error.ts';
+import { isInside } from '../analysis/project/file-system.ts';
+import { typescriptParser } from '../analysis/project/typescript-parser.ts';
+import { relativePath } from '../support/relative-path.ts';
+import { withoutTypes, type Configuration, type FileConfig } from './configuration.ts';
+import { reasonOf, UsageError } from './usage-error.ts';
+import { idOfRule, isOwnId, nameInId } from './rule-ids.ts';
 
 export interface SourceFile {
   readonly path: string;

@@ -1,7 +1,7 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Rule, SourceCode } from 'eslint';
-import type { SourceFile } from './source-file.js';
-import { idOfRule } from './rule-ids.js';
+import type { SourceFile } from './source-file.ts';
+import { idOfRule } from './rule-ids.ts';
 
 interface Placed {
   readonly rule: string;

@@ -1,9 +1,9 @@
-import { appearancesOf, type Appearance, type Appearances } from '../clients/appearances.js';
-import { knownNames, rowsCalled, type Called } from '../clients/called.js';
-import { constantsOf, profileOf, profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
-import type { Paint } from './terminal/paint.js';
-import { HEADINGS } from './map/words.js';
-import { wrappedLines } from './terminal/wrap.js';
+import { appearancesOf, type Appearance, type Appearances } from '../clients/appearances.ts';
+import { knownNames, rowsCalled, type Called } from '../clients/called.ts';
+import { constantsOf, profileOf, profiles, type ClientId, type ErrorLayer } from '../clients/index.ts';
+import type { Paint } from './terminal/paint.ts';
+import { HEADINGS } from './map/words.ts';
+import { wrappedLines } from './terminal/wrap.ts';
 import {
   CATEGORIES,
   categoryDoc,
@@ -18,13 +18,13 @@ import {
   type Operation,
   type Row,
   type RowId,
-} from '../taxonomy/index.js';
-import { closeNames } from '../support/syntax/close-names.js';
-import { TAXONOMY_HELP } from './help.js';
-import { parsed } from './options.js';
-import { wantsColor, widthOf, type Io } from './terminal/io.js';
-import { painter } from './terminal/paint.js';
-import { UsageError } from './usage-error.js';
+} from '../taxonomy/index.ts';
+import { closeNames } from '../support/syntax/close-names.ts';
+import { TAXONOMY_HELP } from './help.ts';
+import { parsed } from './options.ts';
+import { wantsColor, widthOf, type Io } from './terminal/io.ts';
+import { painter } from './terminal/paint.ts';
+import { UsageError } from './usage-error.ts';
 
 /** `kafka-transactions taxonomy`: returns the exit code. */
 export function taxonomyCommand(args: readonly string[], io: Io): number {

@@ -1,7 +1,7 @@
-import type { Operation, RowId } from '../taxonomy/index.js';
-import { OPERATIONS } from '../taxonomy/index.js';
-import { variantsInAnyStyle } from './index.js';
-import type { ClientId, ErrorLayer } from './profile.js';
+import type { Operation, RowId } from '../taxonomy/index.ts';
+import { OPERATIONS } from '../taxonomy/index.ts';
+import { variantsInAnyStyle } from './index.ts';
+import type { ClientId, ErrorLayer } from './profile.ts';
 
 /** One form in which an error reaches a program: the error itself, its causes, and the errors inside it. */
 export interface Appearance {

@@ -1,4 +1,4 @@
-import type { ArgumentShape } from './profile.js';
+import type { ArgumentShape } from './profile.ts';
 
 const ANY: ArgumentShape = { is: 'any' };
 

@@ -1,7 +1,7 @@
-import { isRowId, rows, supersOf, type RowId } from '../taxonomy/index.js';
-import type { Row } from '../taxonomy/rows.js';
-import { constantsOf, profiles, spellingsOf, type Spellings } from './index.js';
-import type { ClientId } from './profile.js';
+import { isRowId, rows, supersOf, type RowId } from '../taxonomy/index.ts';
+import type { Row } from '../taxonomy/rows.ts';
+import { constantsOf, profiles, spellingsOf, type Spellings } from './index.ts';
+import type { ClientId } from './profile.ts';
 
 /** A row of the taxonomy that an error name or code refers to. */
 export interface Called {

@@ -1,11 +1,11 @@
-import { onceByKey } from '../support/memoize.js';
-import type { Operation } from '../taxonomy/index.js';
-import { TOPIC_OFFSETS, objectWith } from './argument-shapes.js';
-import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
-import { ANY_ERROR, chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDuplicates } from './error-shapes.js';
-import { withForks } from './forks.js';
-import { KAFKAJS_TYPES } from './kafkajs.js';
-import { errorClassesOf, other, promise, sync } from './members.js';
+import { onceByKey } from '../support/memoize.ts';
+import type { Operation } from '../taxonomy/index.ts';
+import { TOPIC_OFFSETS, objectWith } from './argument-shapes.ts';
+import { LIBRDKAFKA_CODES } from './codes/librdkafka.ts';
+import { ANY_ERROR, chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDuplicates } from './error-shapes.ts';
+import { withForks } from './forks.ts';
+import { KAFKAJS_TYPES } from './kafkajs.ts';
+import { errorClassesOf, other, promise, sync } from './members.ts';
 import type {
   ApiType,
   ArgumentShape,
@@ -14,8 +14,8 @@ import type {
   ErrorVariant,
   Member,
   TypeExports,
-} from './profile.js';
-import { librdkafkaVariants, rdkafka, RDKAFKA_TYPE_EXPORTS } from './rdkafka.js';
+} from './profile.ts';
+import { librdkafkaVariants, rdkafka, RDKAFKA_TYPE_EXPORTS } from './rdkafka.ts';
 
 /* The KafkaJS API of Confluent's package. Sources: paths in @confluentinc/kafka-javascript 1.10.1. */
 

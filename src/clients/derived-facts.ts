@@ -1,5 +1,5 @@
 /* Facts about a client that follow from the fields of its profile. */
-import { membersOf, methodsOf, profileOf, variantsInAnyStyle, type ClientId } from './index.js';
+import { membersOf, methodsOf, profileOf, variantsInAnyStyle, type ClientId } from './index.ts';
 
 /** Whether a producer is known only by its methods, so that its package and its settings are unknown. */
 export const isUnidentified = (client: ClientId): boolean => profileOf(client).versions.length === 0;

@@ -1,4 +1,4 @@
-import type { ErrorLayer, ErrorVariant } from './profile.js';
+import type { ErrorLayer, ErrorVariant } from './profile.ts';
 
 /** Superclass by class, up to `Error`. */
 export type SuperClasses = Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-import type { ModuleShape } from './profile.js';
+import type { ModuleShape } from './profile.ts';
 
 /** Drop-in forks, which have the API and the file layout of the original package. */
 const FORKS = [

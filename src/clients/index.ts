@@ -1,9 +1,9 @@
-import { onceByKey } from '../support/memoize.js';
-import { isRowId, OPERATIONS, type Operation, type RowId } from '../taxonomy/index.js';
-import { confluent } from './confluent.js';
-import { INFERRED_PROFILES } from './inferred.js';
-import { kafkajs } from './kafkajs.js';
-import { platformatic } from './platformatic.js';
+import { onceByKey } from '../support/memoize.ts';
+import { isRowId, OPERATIONS, type Operation, type RowId } from '../taxonomy/index.ts';
+import { confluent } from './confluent.ts';
+import { INFERRED_PROFILES } from './inferred.ts';
+import { kafkajs } from './kafkajs.ts';
+import { platformatic } from './platformatic.ts';
 import type {
   ApiType,
   CallStyle,
@@ -13,10 +13,10 @@ import type {
   ErrorVariant,
   ModuleShape,
   TypeName,
-} from './profile.js';
-import { rdkafka } from './rdkafka.js';
+} from './profile.ts';
+import { rdkafka } from './rdkafka.ts';
 
-export type * from './profile.js';
+export type * from './profile.ts';
 
 /** Every client, the most used first. */
 export const profiles: readonly ClientProfile[] = [kafkajs, confluent, rdkafka, platformatic];

@@ -1,17 +1,17 @@
-import { onceByKey } from '../support/memoize.js';
-import { rowOf, rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
-import { TOPIC_OFFSETS, objectWith } from './argument-shapes.js';
-import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
+import { onceByKey } from '../support/memoize.ts';
+import { rowOf, rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.ts';
+import { TOPIC_OFFSETS, objectWith } from './argument-shapes.ts';
+import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.ts';
 import {
   chainsOf,
   CONNECTION_CODES,
   TYPE_ERROR,
   UNKNOWN_VARIANT,
   withoutDuplicates,
-} from './error-shapes.js';
-import { withForks } from './forks.js';
-import { errorClassesOf, other, promise, sync } from './members.js';
-import { NEST_MODULES, NEST_TYPES } from './nestjs.js';
+} from './error-shapes.ts';
+import { withForks } from './forks.ts';
+import { errorClassesOf, other, promise, sync } from './members.ts';
+import { NEST_MODULES, NEST_TYPES } from './nestjs.ts';
 import type {
   ApiType,
   ArgumentShape,
@@ -19,7 +19,7 @@ import type {
   ErrorLayer,
   ErrorVariant,
   ModuleShape,
-} from './profile.js';
+} from './profile.ts';
 
 /* All sources in this file are paths in kafkajs 2.2.4 unless they say otherwise. */
 

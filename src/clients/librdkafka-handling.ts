@@ -1,5 +1,5 @@
-import type { RowId } from '../taxonomy/index.js';
-import type { LibrdkafkaConstant } from './codes/librdkafka.js';
+import type { RowId } from '../taxonomy/index.ts';
+import type { LibrdkafkaConstant } from './codes/librdkafka.ts';
 
 /** What librdkafka does with an error in a response. */
 export type ResponseAction = 'retry' | 'abortable' | 'fatal' | 'none';

@@ -1,6 +1,6 @@
 /* The building blocks of the profiles' types. */
-import type { Operation } from '../taxonomy/index.js';
-import type { CallStyle, Member, MethodMember } from './profile.js';
+import type { Operation } from '../taxonomy/index.ts';
+import type { CallStyle, Member, MethodMember } from './profile.ts';
 
 const methodIn =
   (style: CallStyle) =>

@@ -1,5 +1,5 @@
-import { promise, sync } from './members.js';
-import type { ApiType, ModuleShape, TypeExports } from './profile.js';
+import { promise, sync } from './members.ts';
+import type { ApiType, ModuleShape, TypeExports } from './profile.ts';
 
 /*
  * NestJS wraps kafkajs: its modules are modules of the kafkajs profile, and the types below name that

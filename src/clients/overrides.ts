@@ -1,7 +1,7 @@
 /* Where a client's error does not take the category of its row. Everywhere else the taxonomy decides. */
-import { categoryOf, type Category, type Operation, type RowId } from '../taxonomy/index.js';
-import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
-import type { ClientId, ErrorVariant } from './profile.js';
+import { categoryOf, type Category, type Operation, type RowId } from '../taxonomy/index.ts';
+import { LIBRDKAFKA_CODES } from './codes/librdkafka.ts';
+import type { ClientId, ErrorVariant } from './profile.ts';
 
 /** An override applies to the variants that meet all of its conditions. */
 export interface CategoryOverride {

@@ -1,7 +1,7 @@
-import { onceByKey } from '../support/memoize.js';
-import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
-import { objectWith } from './argument-shapes.js';
-import { PLATFORMATIC_ERRORS } from './codes/platformatic.js';
+import { onceByKey } from '../support/memoize.ts';
+import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.ts';
+import { objectWith } from './argument-shapes.ts';
+import { PLATFORMATIC_ERRORS } from './codes/platformatic.ts';
 import {
   ANY_ERROR,
   chainsOf,
@@ -9,8 +9,8 @@ import {
   TYPE_ERROR,
   UNKNOWN_VARIANT,
   withoutDuplicates,
-} from './error-shapes.js';
-import { either, other, sync } from './members.js';
+} from './error-shapes.ts';
+import { either, other, sync } from './members.ts';
 import type {
   ApiType,
   ArgumentShape,
@@ -19,7 +19,7 @@ import type {
   ErrorLayer,
   ErrorPredicateMember,
   ErrorVariant,
-} from './profile.js';
+} from './profile.ts';
 
 /* Sources: paths in @platformatic/kafka 1.35.0; 2.15.0 has the same protocol table and classes. */
 

@@ -1,6 +1,6 @@
-import type { Category, Operation } from '../taxonomy/index.js';
-import { categoryOfError } from './overrides.js';
-import type { ClientId, ErrorVariant } from './profile.js';
+import type { Category, Operation } from '../taxonomy/index.ts';
+import { categoryOfError } from './overrides.ts';
+import type { ClientId, ErrorVariant } from './profile.ts';
 
 const REFUSALS: readonly Category[] = ['producer-abortable', 'invalid-configuration'];
 

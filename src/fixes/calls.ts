@@ -1,26 +1,26 @@
 /* Resolves a call to what it runs: an operation of the client, or a function of the project. */
-import type { Analysis } from '../analysis/result.js';
-import { isAbortName } from '../clients/java-methods.js';
-import { onceByKey, oncePer } from '../support/memoize.js';
-import { readSource } from '../analysis/project/file-system.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
-import { declaredFunction } from '../support/syntax/function-references.js';
-import { importedFrom } from '../support/syntax/imported-from.js';
-import { isEmptyBlock, isFunction, type FunctionNode } from '../support/syntax/node-kinds.js';
-import { isChainCall } from '../support/syntax/promise-chain.js';
-import { calledMethod, lastNameOf } from '../support/syntax/static-name.js';
-import { isCalled } from '../support/syntax/usage.js';
+import type { Analysis } from '../analysis/result.ts';
+import { isAbortName } from '../clients/java-methods.ts';
+import { onceByKey, oncePer } from '../support/memoize.ts';
+import { readSource } from '../analysis/project/file-system.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.ts';
+import { declaredFunction } from '../support/syntax/function-references.ts';
+import { importedFrom } from '../support/syntax/imported-from.ts';
+import { isEmptyBlock, isFunction, type FunctionNode } from '../support/syntax/node-kinds.ts';
+import { isChainCall } from '../support/syntax/promise-chain.ts';
+import { calledMethod, lastNameOf } from '../support/syntax/static-name.ts';
+import { isCalled } from '../support/syntax/usage.ts';
 import {
   globalPathOf,
   isDeclaredAsExport,
   resolved,
   variableOf,
   type ScopeVariable,
-} from '../support/syntax/variables.js';
-import { childrenOf, nodesIn } from '../support/syntax/walk.js';
-import type { Operation } from '../taxonomy/index.js';
-import type { FixContext, Source } from './candidate.js';
-import { isSameCode } from './editing/statements.js';
+} from '../support/syntax/variables.ts';
+import { childrenOf, nodesIn } from '../support/syntax/walk.ts';
+import type { Operation } from '../taxonomy/index.ts';
+import type { FixContext, Source } from './candidate.ts';
+import { isSameCode } from './editing/statements.ts';
 
 /** A node of any file of the project. */
 export interface Code {

@@ -3,25 +3,25 @@
  * errors. Only the syntax and the calls that are listed here are known to have no effect. Anything else is
  * `unknown`.
  */
-import { loggingPackageOf } from '../analysis/models/loggers.js';
-import { contains, enclosingFunction } from '../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
-import { isProcessExit } from '../support/syntax/exits.js';
-import { importedFrom } from '../support/syntax/imported-from.js';
-import { hasType, TYPESCRIPT_SYNTAX, isFunction, isLoop } from '../support/syntax/node-kinds.js';
-import { parametersOf } from '../support/syntax/parameters.js';
-import { discardOf, rejectionHandlerOf } from '../support/syntax/promise-chain.js';
-import { calledMethod, lastNameOf } from '../support/syntax/static-name.js';
-import { unwrapped, wrapped } from '../support/syntax/unwrapped.js';
-import { isMutated, isAwaited } from '../support/syntax/usage.js';
-import { globalPathOf, resolved, variableOf } from '../support/syntax/variables.js';
-import { childrenOf } from '../support/syntax/walk.js';
-import type { Operation } from '../taxonomy/index.js';
-import { definitionOf, directOperationsAt, functionOf, isPromiseCall, type Code } from './calls.js';
-import type { FixContext, Source } from './candidate.js';
-import { onlyExpression } from './editing/statements.js';
-import { isTrustedLogger } from './loggers.js';
-import { isRemovableBuiltIn } from '../support/built-ins.js';
+import { loggingPackageOf } from '../analysis/models/loggers.ts';
+import { contains, enclosingFunction } from '../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.ts';
+import { isProcessExit } from '../support/syntax/exits.ts';
+import { importedFrom } from '../support/syntax/imported-from.ts';
+import { hasType, TYPESCRIPT_SYNTAX, isFunction, isLoop } from '../support/syntax/node-kinds.ts';
+import { parametersOf } from '../support/syntax/parameters.ts';
+import { discardOf, rejectionHandlerOf } from '../support/syntax/promise-chain.ts';
+import { calledMethod, lastNameOf } from '../support/syntax/static-name.ts';
+import { unwrapped, wrapped } from '../support/syntax/unwrapped.ts';
+import { isMutated, isAwaited } from '../support/syntax/usage.ts';
+import { globalPathOf, resolved, variableOf } from '../support/syntax/variables.ts';
+import { childrenOf } from '../support/syntax/walk.ts';
+import type { Operation } from '../taxonomy/index.ts';
+import { definitionOf, directOperationsAt, functionOf, isPromiseCall, type Code } from './calls.ts';
+import type { FixContext, Source } from './candidate.ts';
+import { onlyExpression } from './editing/statements.ts';
+import { isTrustedLogger } from './loggers.ts';
+import { isRemovableBuiltIn } from '../support/built-ins.ts';
 
 export type Effect =
   /** A call of the Kafka client. */

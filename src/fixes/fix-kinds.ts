@@ -2,7 +2,7 @@
  * The kinds of fix. A kind decides the title of a suggestion, and its tier: whether `--unsafe-fixes` applies
  * it, or only an editor does. The name of a kind is its message id in ESLint.
  */
-import type { Applicability } from './applicability.js';
+import type { Applicability } from './applicability.ts';
 
 export type Tier = 'unsafe' | 'editor';
 

@@ -1,5 +1,5 @@
 /* What the verification of a fix must know about each kind of finding. */
-import type { FindingKind } from '../analysis/checks/finding-kind.js';
+import type { FindingKind } from '../analysis/checks/finding-kind.ts';
 
 export type FixProperty =
   /** It duplicates or loses records. That is worse than a crash, so no fix may make it reachable. */

@@ -2,15 +2,15 @@
  * Tells known loggers from calls that only have a logger's name. `auditLog.append(batch)` may store the
  * batch, so the command line applies no fix that relies on such a name.
  */
-import { isLoggingLibrary } from '../analysis/models/loggers.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
-import { importedFrom } from '../support/syntax/imported-from.js';
-import { lastNameOf } from '../support/syntax/static-name.js';
-import { unwrapped } from '../support/syntax/unwrapped.js';
-import { variableOf } from '../support/syntax/variables.js';
-import { definitionOf, parsedFiles, type Code } from './calls.js';
-import type { FixContext } from './candidate.js';
-import { classFieldOf } from './editing/fields.js';
+import { isLoggingLibrary } from '../analysis/models/loggers.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.ts';
+import { importedFrom } from '../support/syntax/imported-from.ts';
+import { lastNameOf } from '../support/syntax/static-name.ts';
+import { unwrapped } from '../support/syntax/unwrapped.ts';
+import { variableOf } from '../support/syntax/variables.ts';
+import { definitionOf, parsedFiles, type Code } from './calls.ts';
+import type { FixContext } from './candidate.ts';
+import { classFieldOf } from './editing/fields.ts';
 
 /** How many members, calls and declarations are followed from a callee to its package. */
 const MAX_DEPTH = 12;

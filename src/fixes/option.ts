@@ -13,19 +13,19 @@ import {
   UNRESOLVED,
   weakest,
   type Applicability,
-} from './applicability.js';
-import { meetsConditions, safetyForOtherCode } from './autofixes.js';
-import type { Candidate, FixContext, Proposal } from './candidate.js';
-import { isSafeDeletion } from './deletion-gate.js';
-import type { Change } from './editing/change.js';
-import { losesDirective } from './editing/directives.js';
-import { withCommentsOnOwnLines } from './editing/trailing-comments.js';
-import { withoutUnused } from './editing/unused.js';
-import { outdatesComment } from './preconditions/comments.js';
-import { safetyOfDeadBranch } from './preconditions/dead-branches.js';
-import { mayNarrowType } from './preconditions/narrowing.js';
-import { propagationFrom } from './preconditions/rejection.js';
-import { cleanUpKeepsSyntax } from './verification/kept-syntax.js';
+} from './applicability.ts';
+import { meetsConditions, safetyForOtherCode } from './autofixes.ts';
+import type { Candidate, FixContext, Proposal } from './candidate.ts';
+import { isSafeDeletion } from './deletion-gate.ts';
+import type { Change } from './editing/change.ts';
+import { losesDirective } from './editing/directives.ts';
+import { withCommentsOnOwnLines } from './editing/trailing-comments.ts';
+import { withoutUnused } from './editing/unused.ts';
+import { outdatesComment } from './preconditions/comments.ts';
+import { safetyOfDeadBranch } from './preconditions/dead-branches.ts';
+import { mayNarrowType } from './preconditions/narrowing.ts';
+import { propagationFrom } from './preconditions/rejection.ts';
+import { cleanUpKeepsSyntax } from './verification/kept-syntax.ts';
 
 /** A candidate together with its finding. */
 export type Option = Candidate &

@@ -1,8 +1,8 @@
 /* The setting `unsafeFixes`, with which `eslint --fix` applies unsafe fixes too. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { inserted, spanOf, type Change } from './editing/change.js';
-import type { Option } from './option.js';
-import { entryPointsConcernedBy } from './verification/scope.js';
+import { inserted, spanOf, type Change } from './editing/change.ts';
+import type { Option } from './option.ts';
+import { entryPointsConcernedBy } from './verification/scope.ts';
 
 /**
  * An unsafe fix, widened so that ESLint does not apply it with fixes that it was not verified with. ESLint

@@ -1,23 +1,23 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { analysisOf, isFileSkipped, reportedFindings, switchOn } from '../analysis/index.js';
-import type { Finding, NamedError } from '../analysis/result.js';
-import type { FindingKind } from '../analysis/checks/finding-kind.js';
-import { documentationUrl } from '../documentation-url.js';
-import type { Candidate, FixContext } from '../fixes/candidate.js';
-import { titleOf, type FixKind } from '../fixes/fix-kinds.js';
-import { offersFor, type Offer } from '../fixes/offers.js';
+import { analysisOf, isFileSkipped, reportedFindings, switchOn } from '../analysis/index.ts';
+import type { Finding, NamedError } from '../analysis/result.ts';
+import type { FindingKind } from '../analysis/checks/finding-kind.ts';
+import { documentationUrl } from '../documentation-url.ts';
+import type { Candidate, FixContext } from '../fixes/candidate.ts';
+import { titleOf, type FixKind } from '../fixes/fix-kinds.ts';
+import { offersFor, type Offer } from '../fixes/offers.ts';
 import {
   joined,
   placeholdersIn,
   recordDiagnostic,
   templatesOf,
   type Wording,
-} from './messages/diagnostics.js';
-import { titleData } from './messages/fix-descriptions.js';
-import { fullMessageOf, REMOTE, type FullMessage, type Message } from './messages/full-message.js';
-import { findingRelativeTo } from './messages/relative-places.js';
-import { exampleOf } from './messages/wording.js';
-import { remediesOf, type Remedy } from './messages/remedies.js';
+} from './messages/diagnostics.ts';
+import { titleData } from './messages/fix-descriptions.ts';
+import { fullMessageOf, REMOTE, type FullMessage, type Message } from './messages/full-message.ts';
+import { findingRelativeTo } from './messages/relative-places.ts';
+import { exampleOf } from './messages/wording.ts';
+import { remediesOf, type Remedy } from './messages/remedies.ts';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {

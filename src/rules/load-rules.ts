@@ -1,6 +1,6 @@
 /* In the bundle, deferred.ts takes the place of this module. */
-import type { Rule } from './create-rule.js';
-import * as index from './index.js';
+import type { Rule } from './create-rule.ts';
+import * as index from './index.ts';
 
 export const loadRules = (): typeof index => index;
 

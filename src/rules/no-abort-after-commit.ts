@@ -3,14 +3,14 @@
  *
  * - checks/transaction-end/abort-after-commit.ts
  */
-import type { Finding } from '../analysis/result.js';
-import { profileOf } from '../clients/index.js';
-import { breaksOnFailedEnd } from '../clients/derived-facts.js';
-import { conditionalAbort } from '../fixes/rules/no-abort-after-commit/index.js';
-import { createRule } from './create-rule.js';
-import { keepsProducerAfterAbort, recoveryAdvice, servesConsumer } from './messages/recovery-advice.js';
-import { isInErrorCallback, passFailureOn, wordsOf } from './messages/wording.js';
-import { advice, capitalised, type Advice } from './messages/remedies.js';
+import type { Finding } from '../analysis/result.ts';
+import { profileOf } from '../clients/index.ts';
+import { breaksOnFailedEnd } from '../clients/derived-facts.ts';
+import { conditionalAbort } from '../fixes/rules/no-abort-after-commit/index.ts';
+import { createRule } from './create-rule.ts';
+import { keepsProducerAfterAbort, recoveryAdvice, servesConsumer } from './messages/recovery-advice.ts';
+import { isInErrorCallback, passFailureOn, wordsOf } from './messages/wording.ts';
+import { advice, capitalised, type Advice } from './messages/remedies.ts';
 
 function messageIdOf({
   detail,

@@ -7,15 +7,15 @@
  *
  * checks/error-tests/error-checks.ts collects the tests for the last of them.
  */
-import type { Finding } from '../analysis/result.js';
-import { profileOf } from '../clients/index.js';
-import { canResumeAbort } from '../clients/derived-facts.js';
-import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
-import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
-import { createRule } from './create-rule.js';
-import { recoveryAfterAbort, servesConsumer } from './messages/recovery-advice.js';
-import { ifResumable } from './messages/wording.js';
-import { advice, type Advice } from './messages/remedies.js';
+import type { Finding } from '../analysis/result.ts';
+import { profileOf } from '../clients/index.ts';
+import { canResumeAbort } from '../clients/derived-facts.ts';
+import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.ts';
+import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.ts';
+import { createRule } from './create-rule.ts';
+import { recoveryAfterAbort, servesConsumer } from './messages/recovery-advice.ts';
+import { ifResumable } from './messages/wording.ts';
+import { advice, type Advice } from './messages/remedies.ts';
 
 type MessageId =
   | 'abortableTest'

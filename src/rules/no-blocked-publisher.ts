@@ -3,7 +3,7 @@
  *
  * - checks/blocked/blocked-publisher.ts
  */
-import { createRule } from './create-rule.js';
+import { createRule } from './create-rule.ts';
 
 export const noBlockedPublisher = createRule({
   name: 'no-blocked-publisher',

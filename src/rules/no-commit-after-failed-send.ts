@@ -3,14 +3,14 @@
  *
  * - checks/transaction-end/commit-after-failed-send.ts
  */
-import { profileOf } from '../clients/index.js';
-import type { Finding } from '../analysis/result.js';
-import { breaksOnFailedSend } from '../clients/derived-facts.js';
-import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
-import { createRule } from './create-rule.js';
-import { withRecovery } from './messages/recovery-advice.js';
-import { passErrorOn } from './messages/wording.js';
-import type { Advice } from './messages/remedies.js';
+import { profileOf } from '../clients/index.ts';
+import type { Finding } from '../analysis/result.ts';
+import { breaksOnFailedSend } from '../clients/derived-facts.ts';
+import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.ts';
+import { createRule } from './create-rule.ts';
+import { withRecovery } from './messages/recovery-advice.ts';
+import { passErrorOn } from './messages/wording.ts';
+import type { Advice } from './messages/remedies.ts';
 
 const MESSAGE_IDS = { send: 'records', 'maybe-resent': 'lostOrDuplicated', offsets: 'offsets' } as const;
 

@@ -4,10 +4,10 @@
  * - checks/usage/concurrent.ts
  * - checks/usage/rival-runners.ts
  */
-import type { DetailOf } from '../analysis/checks/finding-kind.js';
-import type { Finding } from '../analysis/result.js';
-import { createRule } from './create-rule.js';
-import { advice, askingFor, type Advice } from './messages/remedies.js';
+import type { DetailOf } from '../analysis/checks/finding-kind.ts';
+import type { Finding } from '../analysis/result.ts';
+import { createRule } from './create-rule.ts';
+import { advice, askingFor, type Advice } from './messages/remedies.ts';
 
 const MESSAGE_IDS = {
   requests: 'requests',

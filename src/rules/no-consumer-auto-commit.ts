@@ -3,8 +3,8 @@
  *
  * - checks/offsets/auto-commit.ts
  */
-import { autoCommitOff, autoCommitSettingOf } from '../fixes/rules/no-consumer-auto-commit.js';
-import { createRule } from './create-rule.js';
+import { autoCommitOff, autoCommitSettingOf } from '../fixes/rules/no-consumer-auto-commit.ts';
+import { createRule } from './create-rule.ts';
 
 export const noConsumerAutoCommit = createRule({
   name: 'no-consumer-auto-commit',

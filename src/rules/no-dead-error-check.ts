@@ -3,12 +3,12 @@
  *
  * - checks/error-tests/dead-tests.ts
  */
-import type { Finding } from '../analysis/result.js';
-import { liveTest } from '../fixes/rules/no-dead-error-check.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
-import { createRule } from './create-rule.js';
-import type { Message } from './messages/full-message.js';
-import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './messages/dead-check-advice.js';
+import type { Finding } from '../analysis/result.ts';
+import { liveTest } from '../fixes/rules/no-dead-error-check.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.ts';
+import { createRule } from './create-rule.ts';
+import type { Message } from './messages/full-message.ts';
+import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './messages/dead-check-advice.ts';
 
 function comparisonMessageId(
   property: string,

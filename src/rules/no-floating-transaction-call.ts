@@ -3,15 +3,15 @@
  *
  * - checks/usage/floating.ts
  */
-import type { Finding } from '../analysis/result.js';
-import { profileOf } from '../clients/index.js';
-import { awaitFixes } from '../fixes/rules/no-floating-transaction-call.js';
-import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
-import { isFunction } from '../support/syntax/node-kinds.js';
-import { calledMethod } from '../support/syntax/static-name.js';
-import { isAwaited } from '../support/syntax/usage.js';
-import { createRule } from './create-rule.js';
-import { withRecovery } from './messages/recovery-advice.js';
+import type { Finding } from '../analysis/result.ts';
+import { profileOf } from '../clients/index.ts';
+import { awaitFixes } from '../fixes/rules/no-floating-transaction-call.ts';
+import { AST_NODE_TYPES as T } from '../support/syntax/estree.ts';
+import { isFunction } from '../support/syntax/node-kinds.ts';
+import { calledMethod } from '../support/syntax/static-name.ts';
+import { isAwaited } from '../support/syntax/usage.ts';
+import { createRule } from './create-rule.ts';
+import { withRecovery } from './messages/recovery-advice.ts';
 
 const MESSAGE_IDS = {
   'never-awaited': 'neverAwaited',

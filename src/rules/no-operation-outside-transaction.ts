@@ -3,8 +3,8 @@
  *
  * - checks/usage/outside.ts
  */
-import { insideTransaction } from '../fixes/rules/no-operation-outside-transaction.js';
-import { createRule } from './create-rule.js';
+import { insideTransaction } from '../fixes/rules/no-operation-outside-transaction.ts';
+import { createRule } from './create-rule.ts';
 
 export const noOperationOutsideTransaction = createRule({
   name: 'no-operation-outside-transaction',

@@ -5,10 +5,10 @@
  *
  * The faults of each version are in messages/runner-faults.ts.
  */
-import { documentationUrl } from '../documentation-url.js';
-import { runnerFaultIn } from './messages/runner-faults.js';
-import type { Rule } from './create-rule.js';
-import { joined, recordDiagnostic } from './messages/diagnostics.js';
+import { documentationUrl } from '../documentation-url.ts';
+import { runnerFaultIn } from './messages/runner-faults.ts';
+import type { Rule } from './create-rule.ts';
+import { joined, recordDiagnostic } from './messages/diagnostics.ts';
 
 const name = 'no-outdated-runner';
 

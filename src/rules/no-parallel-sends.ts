@@ -3,9 +3,9 @@
  *
  * - checks/usage/parallel-sends.ts
  */
-import { profileOf } from '../clients/index.js';
-import { sentInTurn } from '../fixes/rules/no-parallel-sends.js';
-import { createRule } from './create-rule.js';
+import { profileOf } from '../clients/index.ts';
+import { sentInTurn } from '../fixes/rules/no-parallel-sends.ts';
+import { createRule } from './create-rule.ts';
 
 export const noParallelSends = createRule({
   name: 'no-parallel-sends',

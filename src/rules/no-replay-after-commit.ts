@@ -4,10 +4,10 @@
  * - checks/replay/redelivery.ts
  * - checks/replay/replay.ts
  */
-import { createRule } from './create-rule.js';
-import { recoveryAdvice } from './messages/recovery-advice.js';
-import { passErrorOn } from './messages/wording.js';
-import { advice, askingFor, EXIT } from './messages/remedies.js';
+import { createRule } from './create-rule.ts';
+import { recoveryAdvice } from './messages/recovery-advice.ts';
+import { passErrorOn } from './messages/wording.ts';
+import { advice, askingFor, EXIT } from './messages/remedies.ts';
 
 const MESSAGE_IDS = { doubt: 'inDoubt', done: 'done', race: 'race', redelivered: 'redelivered' } as const;
 const RUNNER_MESSAGE_IDS = {

@@ -9,10 +9,10 @@ import {
   reportedFindings,
   switchOn,
   uncheckedTransactionsOf,
-} from '../analysis/index.js';
-import { documentationUrl } from '../documentation-url.js';
-import type { Rule } from './create-rule.js';
-import { recordDiagnostic } from './messages/diagnostics.js';
+} from '../analysis/index.ts';
+import { documentationUrl } from '../documentation-url.ts';
+import type { Rule } from './create-rule.ts';
+import { recordDiagnostic } from './messages/diagnostics.ts';
 
 const name = 'no-unchecked-transaction';
 

@@ -3,10 +3,10 @@
  *
  * - checks/failed-abort/unguarded-abort.ts
  */
-import { profileOf } from '../clients/index.js';
-import { guardedAbort } from '../fixes/rules/no-unguarded-abort.js';
-import { createRule } from './create-rule.js';
-import { REPEAT_COMMIT, shouldRepeatCommit } from './messages/recovery-advice.js';
+import { profileOf } from '../clients/index.ts';
+import { guardedAbort } from '../fixes/rules/no-unguarded-abort.ts';
+import { createRule } from './create-rule.ts';
+import { REPEAT_COMMIT, shouldRepeatCommit } from './messages/recovery-advice.ts';
 
 export const noUnguardedAbort = createRule({
   name: 'no-unguarded-abort',

@@ -4,10 +4,10 @@
  * - results/runs/failures.ts
  * - results/notes/kept-producers.ts
  */
-import { isFileSkipped, keptProducersOf, switchOn } from '../analysis/index.js';
-import type { Finding } from '../analysis/result.js';
-import { documentationUrl } from '../documentation-url.js';
-import { headOf, type Rule } from './create-rule.js';
+import { isFileSkipped, keptProducersOf, switchOn } from '../analysis/index.ts';
+import type { Finding } from '../analysis/result.ts';
+import { documentationUrl } from '../documentation-url.ts';
+import { headOf, type Rule } from './create-rule.ts';
 import {
   joined,
   recordDiagnostic,
@@ -15,8 +15,8 @@ import {
   textsOf,
   wordingWith,
   type Wording,
-} from './messages/diagnostics.js';
-import { KEPT_PRODUCER_MESSAGES, messageIdOf, placeholdersOf } from './messages/kept-producers.js';
+} from './messages/diagnostics.ts';
+import { KEPT_PRODUCER_MESSAGES, messageIdOf, placeholdersOf } from './messages/kept-producers.ts';
 
 const name = 'no-unrecovered-producer';
 

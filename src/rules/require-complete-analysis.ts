@@ -4,14 +4,14 @@
  * - coverage-limits.ts
  * - results/reached-limits.ts
  */
-import { MAX_SOURCE_BYTES } from '../analysis/coverage-limits.js';
-import { analysisOf, hasOversizedTransaction, isFileSkipped } from '../analysis/index.js';
-import type { ReachedLimit } from '../analysis/result.js';
-import { documentationUrl } from '../documentation-url.js';
-import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
-import { headOf, type Rule } from './create-rule.js';
-import { joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './messages/diagnostics.js';
-import { placeRelativeTo } from './messages/relative-places.js';
+import { MAX_SOURCE_BYTES } from '../analysis/coverage-limits.ts';
+import { analysisOf, hasOversizedTransaction, isFileSkipped } from '../analysis/index.ts';
+import type { ReachedLimit } from '../analysis/result.ts';
+import { documentationUrl } from '../documentation-url.ts';
+import { AST_NODE_TYPES as T } from '../support/syntax/estree.ts';
+import { headOf, type Rule } from './create-rule.ts';
+import { joined, recordDiagnostic, templatesOf, wordingWith, type Wording } from './messages/diagnostics.ts';
+import { placeRelativeTo } from './messages/relative-places.ts';
 
 const name = 'require-complete-analysis';
 

@@ -7,9 +7,9 @@
  * - checks/offsets/unfinished-batch.ts
  * - checks/offsets/unresolved-batch.ts
  */
-import { commitsWithCallback } from '../clients/derived-facts.js';
-import { methodsOf } from '../clients/index.js';
-import { createRule } from './create-rule.js';
+import { commitsWithCallback } from '../clients/derived-facts.ts';
+import { methodsOf } from '../clients/index.ts';
+import { createRule } from './create-rule.ts';
 
 const MESSAGE_IDS = {
   missing: 'missing',

@@ -3,9 +3,9 @@
  *
  * - checks/offsets/raw-offset.ts
  */
-import { profileOf } from '../clients/index.js';
-import { nextOffset } from '../fixes/rules/require-next-offset.js';
-import { createRule } from './create-rule.js';
+import { profileOf } from '../clients/index.ts';
+import { nextOffset } from '../fixes/rules/require-next-offset.ts';
+import { createRule } from './create-rule.ts';
 
 const MESSAGE_IDS = { offset: 'rawOffset', record: 'rawRecord', appended: 'appendedDigit' } as const;
 

@@ -7,13 +7,13 @@
  * - checks/usage/never-connected.ts
  * - checks/usage/use-after-abort.ts
  */
-import type { Finding } from '../analysis/result.js';
-import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/derived-facts.js';
-import { isRefusal } from '../clients/refusal.js';
-import { createRule } from './create-rule.js';
-import { mayLoseRecordAfterAbort, recoveryAdvice, withRecovery } from './messages/recovery-advice.js';
-import { wordsOf } from './messages/wording.js';
-import { askingFor, type Advice } from './messages/remedies.js';
+import type { Finding } from '../analysis/result.ts';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/derived-facts.ts';
+import { isRefusal } from '../clients/refusal.ts';
+import { createRule } from './create-rule.ts';
+import { mayLoseRecordAfterAbort, recoveryAdvice, withRecovery } from './messages/recovery-advice.ts';
+import { wordsOf } from './messages/wording.ts';
+import { askingFor, type Advice } from './messages/remedies.ts';
 
 const MESSAGE_IDS = {
   'not-connected': 'notConnected',

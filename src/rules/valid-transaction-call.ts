@@ -3,8 +3,8 @@
  *
  * - checks/usage/invalid-call.ts
  */
-import { ownMethod } from '../fixes/rules/valid-transaction-call.js';
-import { createRule } from './create-rule.js';
+import { ownMethod } from '../fixes/rules/valid-transaction-call.ts';
+import { createRule } from './create-rule.ts';
 
 const MESSAGE_IDS = {
   'discarded-handle': 'discardedHandle',

@@ -3,8 +3,8 @@
  *
  * - checks/usage/invalid-producer.ts
  */
-import { requiredSetting } from '../fixes/rules/valid-transactional-producer.js';
-import { createRule } from './create-rule.js';
+import { requiredSetting } from '../fixes/rules/valid-transactional-producer.ts';
+import { createRule } from './create-rule.ts';
 
 const MESSAGE_IDS = {
   'no-id': 'noId',

@@ -1,4 +1,4 @@
-import { oncePer } from './memoize.js';
+import { oncePer } from './memoize.ts';
 
 /**
  * Gives each owner a mutable value, which is created on first use and lives as long as the owner does. Unlike

@@ -1,6 +1,6 @@
 /* The exceptions of KIP-1050, in its order. */
-import { OPERATIONS } from './operations.js';
-import { ANY_REQUEST, type RowDefinition } from './row-definition.js';
+import { OPERATIONS } from './operations.ts';
+import { ANY_REQUEST, type RowDefinition } from './row-definition.ts';
 
 export const KIP_ROWS = [
   {

@@ -1,4 +1,4 @@
-import type { Operation } from './operations.js';
+import type { Operation } from './operations.ts';
 
 /** A defect of a broker that changes what a client sees. */
 export interface KnownIssue {

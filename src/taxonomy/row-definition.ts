@@ -1,6 +1,6 @@
 /* How a row is written in kip-rows.ts and unlisted-rows.ts. */
-import type { Category } from './categories.js';
-import type { Api, Operation } from './operations.js';
+import type { Category } from './categories.ts';
+import type { Api, Operation } from './operations.ts';
 
 /** One value for both columns of KIP-1050's table, or one for each. Null stands for an empty cell. */
 export type PerApi<Value extends string> = Value | Readonly<Record<Api, Value | null>>;

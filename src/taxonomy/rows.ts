@@ -1,10 +1,10 @@
 /* All errors of the taxonomy. They are defined in kip-rows.ts and unlisted-rows.ts. */
-import type { Category } from './categories.js';
-import type { BaseException } from './hierarchy.js';
-import { KIP_ROWS } from './kip-rows.js';
-import type { Api, Operation } from './operations.js';
-import type { PerApi, RowDefinition } from './row-definition.js';
-import { UNLISTED_ROWS } from './unlisted-rows.js';
+import type { Category } from './categories.ts';
+import type { BaseException } from './hierarchy.ts';
+import { KIP_ROWS } from './kip-rows.ts';
+import type { Api, Operation } from './operations.ts';
+import type { PerApi, RowDefinition } from './row-definition.ts';
+import { UNLISTED_ROWS } from './unlisted-rows.ts';
 
 /** The name of a row: the simple name of its Java exception. */
 export type RowId = (typeof KIP_ROWS)[number]['id'] | (typeof UNLISTED_ROWS)[number]['id'];

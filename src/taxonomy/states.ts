@@ -2,8 +2,8 @@
  * The state in which each failure leaves a transaction, and the calls that the producer then accepts.
  * Source: KIP-1050, and KafkaProducer's documentation of `commitTransaction` and `abortTransaction`.
  */
-import { CATEGORIES, RETRIABLE_CATEGORIES, type Category } from './categories.js';
-import type { Operation } from './operations.js';
+import { CATEGORIES, RETRIABLE_CATEGORIES, type Category } from './categories.ts';
+import type { Operation } from './operations.ts';
 
 export type TransactionState =
   /** No transaction has begun. */

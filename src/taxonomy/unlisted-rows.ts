@@ -3,7 +3,7 @@
  * producer may meet, by category and then by code. Each has the category of its superclass, or else is
  * application-recoverable.
  */
-import { ANY_REQUEST, type RowDefinition } from './row-definition.js';
+import { ANY_REQUEST, type RowDefinition } from './row-definition.ts';
 
 export const UNLISTED_ROWS = [
   {

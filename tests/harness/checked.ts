@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { CheckResult } from '../../src/cli/check/result.js';
-import { invoked } from './invoked.js';
-import { TestProject, type Files } from './linted-project.js';
+import type { CheckResult } from '../../src/cli/check/result.ts';
+import { invoked } from './invoked.ts';
+import { TestProject, type Files } from './linted-project.ts';
 
 export const KAFKAJS = `import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });

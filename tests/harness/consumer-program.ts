@@ -1,4 +1,4 @@
-import { HERE, KAFKAJS, transaction } from './twins.js';
+import { HERE, KAFKAJS, transaction } from './twins.ts';
 
 const WORK = `await tx.send({ topic: 't', messages: [{ value: message.value }] }); await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic, partitions: [{ partition, offset: String(Number(message.offset) + 1) }] }] });`;
 

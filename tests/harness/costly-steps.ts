@@ -1,4 +1,4 @@
-import { COSTLY_STEPS } from '../../src/analysis/coverage-limits.js';
+import { COSTLY_STEPS } from '../../src/analysis/coverage-limits.ts';
 
 /** Runs with every threshold of pruning set to `steps`: 0 forces it, and `Infinity` disables it. */
 export function withCostlySteps<T>(steps: number, run: () => T): T {

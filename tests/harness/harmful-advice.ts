@@ -1,8 +1,8 @@
 /* Finds advice that loses or duplicates records on the path that its own report shows. */
-import { diagnosticOf } from '../../src/rules/messages/diagnostics.js';
-import { lastSource, type Report } from './lint.js';
-import { remediesOf, type Advice } from '../../src/rules/messages/remedies.js';
-import type { Finding } from '../../src/analysis/result.js';
+import { diagnosticOf } from '../../src/rules/messages/diagnostics.ts';
+import { lastSource, type Report } from './lint.ts';
+import { remediesOf, type Advice } from '../../src/rules/messages/remedies.ts';
+import type { Finding } from '../../src/analysis/result.ts';
 
 /** Whether a help asks for a commit after a failed send, or for a resend after a failed commit. */
 export function isHarmful(help: Advice, failures: readonly Finding['failure'][]): boolean {

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import { run } from '../../src/cli/run.js';
+import { run } from '../../src/cli/run.ts';
 
 /** What a command wrote, and how it ended. */
 export interface Invoked {

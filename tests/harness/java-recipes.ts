@@ -1,9 +1,9 @@
 /* Loads the recipes for the Java client's API, as the `recipe` command prints them with `--cjs`. */
 import { compileFunction } from 'node:vm';
-import { moduleFormsOf } from '../../scripts/build/module-forms.js';
-import { recipeSource } from '../../scripts/build/recipe-source.js';
-import type { RecipeName } from '../../src/cli/recipes.js';
-import type { OutboxTable } from './outbox-table.js';
+import { moduleFormsOf } from '../../scripts/build/module-forms.ts';
+import { recipeSource } from '../../scripts/build/recipe-source.ts';
+import type { RecipeName } from '../../src/cli/recipes.ts';
+import type { OutboxTable } from './outbox-table.ts';
 
 export interface Publisher {
   publish(messages: unknown): Promise<void>;

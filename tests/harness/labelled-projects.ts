@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { globSync } from 'tinyglobby';
-import type { Label } from './labelled-programs.js';
+import type { Label } from './labelled-programs.ts';
 
 /** The texts of a folder's files, by their relative paths. */
 export const filesIn = (folder: string): Record<string, string> =>

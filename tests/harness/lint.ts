@@ -1,9 +1,9 @@
 import * as parser from '@typescript-eslint/parser';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
-import plugin from '../../src/index.js';
-import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../src/settings.js';
-import { STRICT_ON_MISTAKES } from './presets.js';
+import plugin from '../../src/index.ts';
+import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../src/settings.ts';
+import { STRICT_ON_MISTAKES } from './presets.ts';
 
 const linter = new Linter();
 

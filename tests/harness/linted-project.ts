@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { onTestFinished } from 'vitest';
-import type { KafkaTransactionsSettings } from '../../src/settings.js';
-import { STRICT_ON_MISTAKES } from './presets.js';
+import type { KafkaTransactionsSettings } from '../../src/settings.ts';
+import { STRICT_ON_MISTAKES } from './presets.ts';
 
 export type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -15,10 +15,10 @@ export const MANIFEST = { dependencies: { kafkajs: '^2.2.4' } };
 export class TestProject {
   readonly root: string;
 
-  constructor(
-    files: Files,
-    private readonly preset = STRICT_ON_MISTAKES,
-  ) {
+  private readonly preset;
+
+  constructor(files: Files, preset = STRICT_ON_MISTAKES) {
+    this.preset = preset;
     const folder = realpathSync(mkdtempSync(join(tmpdir(), 'kafka-transactions-')));
     onTestFinished(() => {
       rmSync(folder, { recursive: true });

@@ -1,4 +1,4 @@
-import { lint } from './lint.js';
+import { lint } from './lint.ts';
 
 export const RESEND = 'no-transactional-send-retry';
 export const SECOND_ABORT = 'no-abortable-handling-around-abort';

@@ -1,10 +1,10 @@
 import * as parser from '@typescript-eslint/parser';
 import { Linter, type Rule } from 'eslint';
-import { reportedFindings } from '../../src/analysis/index.js';
-import type { Context } from '../../src/fixes/candidate.js';
-import { rules, type RuleName } from '../../src/rules/index.js';
-import { actionText } from '../../src/rules/messages/fix-descriptions.js';
-import { STRICT_ON_MISTAKES } from './presets.js';
+import { reportedFindings } from '../../src/analysis/index.ts';
+import type { Context } from '../../src/fixes/candidate.ts';
+import { rules, type RuleName } from '../../src/rules/index.ts';
+import { actionText } from '../../src/rules/messages/fix-descriptions.ts';
+import { STRICT_ON_MISTAKES } from './presets.ts';
 
 /** The summaries of the suggestions for a resend. */
 export const SEND_ONCE = 'editor: Remove the retry, and send once.';

@@ -1,6 +1,6 @@
 /* The code blocks of the outbox recipe's page. */
 import { readFileSync } from 'node:fs';
-import { blocksUnder } from './manual/rule-documents.js';
+import { blocksUnder } from './manual/rule-documents.ts';
 
 const page = readFileSync(new URL('../../docs/recipes/outbox.md', import.meta.url), 'utf8');
 

@@ -14,11 +14,10 @@ export class OutboxTable {
   rows: Row[];
   readonly idsSetAside: number[] = [];
 
-  constructor(
-    topic: string,
-    values: readonly Row['value'][],
-    private readonly maxBatchSize = Infinity,
-  ) {
+  private readonly maxBatchSize: number;
+
+  constructor(topic: string, values: readonly Row['value'][], maxBatchSize = Infinity) {
+    this.maxBatchSize = maxBatchSize;
     this.rows = values.map((value, id) => ({ id, topic, value }));
   }
 

@@ -1,6 +1,6 @@
 import type { Linter } from 'eslint';
-import { ADVISORY_RULES } from '../../src/cli/check/result.js';
-import plugin from '../../src/index.js';
+import { ADVISORY_RULES } from '../../src/cli/check/result.ts';
+import plugin from '../../src/index.ts';
 
 const { strict } = plugin.configs;
 

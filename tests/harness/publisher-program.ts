@@ -1,4 +1,4 @@
-import { KAFKAJS, transaction } from './twins.js';
+import { KAFKAJS, transaction } from './twins.ts';
 
 /** A kafkajs module whose `transact(row)` replaces its producer after any error, and rethrows. */
 export const PUBLISHER = `${KAFKAJS}

@@ -1,10 +1,10 @@
 /* Lints one program, and gives the part of its reports that a test compares. */
 import { expect } from 'vitest';
-import plugin from '../../src/index.js';
-import { harmfulAdviceIn } from './harmful-advice.js';
-import { lint, messagesOf } from './lint.js';
-import { TestProject, type Files } from './linted-project.js';
-import { KAFKAJS } from './twins.js';
+import plugin from '../../src/index.ts';
+import { harmfulAdviceIn } from './harmful-advice.ts';
+import { lint, messagesOf } from './lint.ts';
+import { TestProject, type Files } from './linted-project.ts';
+import { KAFKAJS } from './twins.ts';
 
 export const reportCount = (rule: string, code: string): number =>
   lint(code, 'app.ts').filter((report) => report.rule === rule).length;

@@ -11,8 +11,8 @@ import {
   type TestCaseError,
 } from '@typescript-eslint/rule-tester';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Rule } from '../../src/rules/create-rule.js';
-import { rules } from '../../src/rules/index.js';
+import type { Rule } from '../../src/rules/create-rule.ts';
+import { rules } from '../../src/rules/index.ts';
 
 BaseRuleTester.afterAll = afterAll;
 BaseRuleTester.describe = describe;

@@ -1,7 +1,7 @@
 import { parseForESLint } from '@typescript-eslint/parser';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { SourceCode } from 'eslint';
-import { childrenOf, walk } from '../../src/support/syntax/walk.js';
+import { childrenOf, walk } from '../../src/support/syntax/walk.ts';
 
 /** A file as ESLint gives it to rules. Throws where it does not parse. */
 export function sourceOf(text: string, filePath = 'program.ts'): TSESLint.SourceCode {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lint } from './lint.js';
+import { lint } from './lint.ts';
 
 /** Marks a line on which a report must start. */
 export const HERE = '/* reported */';

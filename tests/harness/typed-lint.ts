@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { ESLint, Linter, type Rule } from 'eslint';
-import type { PresetName } from '../../src/presets.js';
-import plugin from '../../src/index.js';
+import type { PresetName } from '../../src/presets.ts';
+import plugin from '../../src/index.ts';
 
 /** The programs that are linted with type information. */
 export const typedFixtures = resolve(import.meta.dirname, '../corpus/fixtures', 'typed');

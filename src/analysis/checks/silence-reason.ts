@@ -1,7 +1,7 @@
 /* Why a check has dropped a finding, or why a producer does not count as kept. `explain` prints it. */
-import { Site } from '../domain/sites.js';
-import type { Location } from '../ir/instructions.js';
-import { userSite } from './queries/report-sites.js';
+import { Site } from '../domain/sites.ts';
+import type { Location } from '../ir/instructions.ts';
+import { userSite } from './queries/report-sites.ts';
 
 /** src/cli/explain/reasons.ts has a sentence for each. */
 export type SilenceKind =

@@ -1,5 +1,5 @@
 /* The built-in conversions with which programs normalise the name or the code of an error. */
-import type { Primitive } from '../ir/instructions.js';
+import type { Primitive } from '../ir/instructions.ts';
 
 type Conversion = (value: Primitive) => Primitive;
 

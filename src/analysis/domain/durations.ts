@@ -1,5 +1,5 @@
 /* The periods of timers, in milliseconds. */
-import { nameIn, type Value } from './values.js';
+import { nameIn, type Value } from './values.ts';
 
 /**
  * The default of `transaction.timeout.ms`. A transaction does not last until the next tick of a longer

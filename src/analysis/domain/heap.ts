@@ -1,6 +1,6 @@
 /* Heap objects. They are immutable: a store replaces the object at its address. */
-import type { Location } from '../ir/instructions.js';
-import type { LazyShape, Shape, Value } from './values.js';
+import type { Location } from '../ir/instructions.ts';
+import type { LazyShape, Shape, Value } from './values.ts';
 
 export interface HeapObject {
   /**

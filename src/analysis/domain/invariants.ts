@@ -1,8 +1,8 @@
 /* What joins and checks assume of every state. */
-import { failInvariant } from '../../support/invariant.js';
-import { APPLICATION_ERROR, type ErrorRecord } from './errors.js';
-import type { Site } from './sites.js';
-import type { State } from './state.js';
+import { failInvariant } from '../../support/invariant.ts';
+import { APPLICATION_ERROR, type ErrorRecord } from './errors.ts';
+import type { Site } from './sites.ts';
+import type { State } from './state.ts';
 
 function problemInError({ bit, table, origins }: ErrorRecord): string | undefined {
   if (bit === 0 || (bit & (bit - 1)) !== 0) return 'an error does not have exactly one taint bit';

@@ -7,11 +7,11 @@
  *
  * If the two paths were joined after the first line, every error would seem to reach the send.
  */
-import { variantsOf } from './errors.js';
-import type { HeapObject } from './heap.js';
-import { isKeptInJoin, isKeptInJoinOf, reachable } from './reachability.js';
-import { isActive } from './sessions.js';
-import type { State } from './state.js';
+import { variantsOf } from './errors.ts';
+import type { HeapObject } from './heap.ts';
+import { isKeptInJoin, isKeptInJoinOf, reachable } from './reachability.ts';
+import { isActive } from './sessions.ts';
+import type { State } from './state.ts';
 import {
   Flag,
   hasFlag,
@@ -21,7 +21,7 @@ import {
   type Completion,
   type Value,
   type Values,
-} from './values.js';
+} from './values.ts';
 
 /** What a join may give up. Each level includes those before it. */
 export const Loss = {

@@ -2,8 +2,8 @@
  * Remembers which fields a joined value can have, if it stands only for literals. So a setting is still known
  * to be absent after `...(isSlow ? { timeout } : {})`, however many such spreads there are.
  */
-import type { State } from './state.js';
-import type { Value } from './values.js';
+import type { State } from './state.ts';
+import type { Value } from './values.ts';
 
 /** Undefined for a value that also stands for something other than a literal. */
 const fieldsOfJoins = new WeakMap<Value, readonly string[] | undefined>();

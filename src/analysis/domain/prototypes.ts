@@ -1,7 +1,7 @@
 /* Walks prototype chains. Use this instead of following `prototype` in a loop, which may never end. */
-import type { HeapObject } from './heap.js';
-import type { Heap } from './state.js';
-import type { Value } from './values.js';
+import type { HeapObject } from './heap.ts';
+import type { Heap } from './state.ts';
+import type { Value } from './values.ts';
 
 type Objects = Pick<Heap, 'get'>;
 

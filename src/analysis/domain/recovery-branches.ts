@@ -6,7 +6,7 @@
  * If the path that skips this call reuses the broken producer, checks/recovery/fates/next-uses.ts looks for a
  * recovery on the other side. Branches never prevent a join, which keeps only those that both paths took.
  */
-import type { Site } from './sites.js';
+import type { Site } from './sites.ts';
 
 export interface RecoveryBranch {
   /**

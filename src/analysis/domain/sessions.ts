@@ -2,11 +2,11 @@
  * The typestate of a producer and of its current transaction. A producer without a session is in an unknown
  * state.
  */
-import type { ClientId } from '../../clients/index.js';
-import type { Doubt } from './doubts.js';
-import type { OperationCall } from './errors.js';
-import type { Site } from './sites.js';
-import type { Term, Value } from './values.js';
+import type { ClientId } from '../../clients/index.ts';
+import type { Doubt } from './doubts.ts';
+import type { OperationCall } from './errors.ts';
+import type { Site } from './sites.ts';
+import type { Term, Value } from './values.ts';
 
 /** `committing` and `aborting` follow a commit or an abort that has failed. */
 export type Phase = 'unknown' | 'open' | 'committing' | 'committed' | 'aborting' | 'aborted';

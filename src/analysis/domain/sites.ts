@@ -1,5 +1,5 @@
 /* Places in the code, told apart by the calls that led to them. */
-import type { Location } from '../ir/instructions.js';
+import type { Location } from '../ir/instructions.ts';
 
 /**
  * A place in the code together with the chain of calls that led to it. Sites are interned: equal sites are
@@ -11,11 +11,14 @@ export class Site {
   #children: Map<object, Site> | undefined;
   #chain: readonly Site[] | undefined;
 
-  constructor(
-    readonly at: Location,
-    /** The call of the function that contains this site; undefined for an entry point. */
-    readonly caller?: Site,
-  ) {}
+  readonly at: Location;
+  /** The call of the function that contains this site; undefined for an entry point. */
+  readonly caller: Site | undefined;
+
+  constructor(at: Location, caller?: Site) {
+    this.at = at;
+    this.caller = caller;
+  }
 
   /** The site of `key` (an instruction, a variable) inside the function that this site calls. */
   child(key: object, at: Location): Site {
@@ -73,11 +76,13 @@ export function isRecursion(origin: Site, site: Site): boolean {
  * shares all other variables with `activation`, the call of the function around the loop.
  */
 export class Iteration extends Site {
-  constructor(
-    private readonly activation: Site,
-    private readonly variables: readonly object[],
-  ) {
+  private readonly activation: Site;
+  private readonly variables: readonly object[];
+
+  constructor(activation: Site, variables: readonly object[]) {
     super(activation.at, activation.caller);
+    this.activation = activation;
+    this.variables = variables;
   }
 
   override child(key: object, at: Location): Site {

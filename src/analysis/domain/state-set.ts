@@ -11,12 +11,12 @@
  * `attempts` 0 and 3 have the same key. They stay apart while there are few such states, and are joined once
  * there are too many, which makes `attempts` unknown.
  */
-import { ENTRIES_PER_STEP } from './heap.js';
-import { haveDisjointErrors, Loss } from './join-policy.js';
-import { Join } from './join.js';
-import type { Site } from './sites.js';
-import type { State } from './state.js';
-import type { Values } from './values.js';
+import { ENTRIES_PER_STEP } from './heap.ts';
+import { haveDisjointErrors, Loss } from './join-policy.ts';
+import { Join } from './join.ts';
+import type { Site } from './sites.ts';
+import type { State } from './state.ts';
+import type { Values } from './values.ts';
 
 /** How many states with one key are kept apart by their constants. With 0, they are joined at once. */
 export interface Precision {
@@ -43,12 +43,17 @@ export class StateSet {
   /** The steps that comparing states, their heaps and their error origins has taken. */
   work = 0;
 
-  constructor(
-    private readonly values: Values,
-    private readonly site: Site,
-    private readonly live: readonly number[],
-    private readonly precision: Precision,
-  ) {}
+  private readonly values: Values;
+  private readonly site: Site;
+  private readonly live: readonly number[];
+  private readonly precision: Precision;
+
+  constructor(values: Values, site: Site, live: readonly number[], precision: Precision) {
+    this.values = values;
+    this.site = site;
+    this.live = live;
+    this.precision = precision;
+  }
 
   add(state: State): void {
     const { key } = state;

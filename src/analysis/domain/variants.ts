@@ -2,9 +2,9 @@
  * The errors that an operation can raise with a client. A set of them is a bit mask over the operation's
  * table.
  */
-import { profileOf, type CallStyle, type ClientId, type ErrorVariant } from '../../clients/index.js';
-import { categoryOfError } from '../../clients/overrides.js';
-import { rowOf, type Category, type Operation, type RowId } from '../../taxonomy/index.js';
+import { profileOf, type CallStyle, type ClientId, type ErrorVariant } from '../../clients/index.ts';
+import { categoryOfError } from '../../clients/overrides.ts';
+import { rowOf, type Category, type Operation, type RowId } from '../../taxonomy/index.ts';
 
 /** The variants of an operation's errors, and the bits of those in each category. */
 export interface VariantTable {

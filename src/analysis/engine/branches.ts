@@ -2,19 +2,19 @@
  * Executes a branch, and records what it means for the errors being handled: it may limit a retry, or make a
  * finding uncertain (a doubt).
  */
-import { DoubtReason, withDoubt } from '../domain/doubts.js';
-import { has, wasInvalidated, Status, type ErrorRecord } from '../domain/errors.js';
-import { isJoined } from '../domain/join.js';
-import { isWithin, type Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
-import { Flag, hasFlag, PROGRESS, freshTermsOf, type Term, type Value } from '../domain/values.js';
-import type { Branch } from '../ir/instructions.js';
-import { onlyGuards } from '../ir/uses.js';
-import { isModelCode } from '../project/project.js';
-import { isLogCall } from './calls/escalation.js';
-import { assume, type Split } from './conditions.js';
-import { incrementedValuesOf } from './counters.js';
-import { mayBeEmpty } from './collections/empty-loops.js';
+import { DoubtReason, withDoubt } from '../domain/doubts.ts';
+import { has, wasInvalidated, Status, type ErrorRecord } from '../domain/errors.ts';
+import { isJoined } from '../domain/join.ts';
+import { isWithin, type Site } from '../domain/sites.ts';
+import type { State } from '../domain/state.ts';
+import { Flag, hasFlag, PROGRESS, freshTermsOf, type Term, type Value } from '../domain/values.ts';
+import type { Branch } from '../ir/instructions.ts';
+import { onlyGuards } from '../ir/uses.ts';
+import { isModelCode } from '../project/project.ts';
+import { isLogCall } from './calls/escalation.ts';
+import { assume, type Split } from './conditions.ts';
+import { incrementedValuesOf } from './counters.ts';
+import { mayBeEmpty } from './collections/empty-loops.ts';
 import {
   caughtErrors,
   doubt,
@@ -23,11 +23,11 @@ import {
   isInHandler,
   markBounded,
   markBoundedBy,
-} from './errors/error-flow.js';
-import { isAfterFailure, type Interpreter, type Position } from './interpreter.js';
-import { testsSize } from './operators.js';
-import { outcomeByDefault } from './objects/overrides.js';
-import { isTestOfBuffer } from './collections/queues.js';
+} from './errors/error-flow.ts';
+import { isAfterFailure, type Interpreter, type Position } from './interpreter.ts';
+import { testsSize } from './operators.ts';
+import { outcomeByDefault } from './objects/overrides.ts';
+import { isTestOfBuffer } from './collections/queues.ts';
 
 const isNumeric = (test: Value): boolean =>
   hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');

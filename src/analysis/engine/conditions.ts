@@ -1,10 +1,10 @@
 /* Splits a state by a condition. The path condition holds the truthiness of terms; there is no solver. */
-import type { Site } from '../domain/sites.js';
-import { MAX_FACTS, type State } from '../domain/state.js';
-import { Flag, type Term, type Value } from '../domain/values.js';
-import { noteOversizedTable } from './limits/abandoned-paths.js';
-import type { Interpreter } from './interpreter.js';
-import { isMissing, isTruthy } from './operators.js';
+import type { Site } from '../domain/sites.ts';
+import { MAX_FACTS, type State } from '../domain/state.ts';
+import { Flag, type Term, type Value } from '../domain/values.ts';
+import { noteOversizedTable } from './limits/abandoned-paths.ts';
+import type { Interpreter } from './interpreter.ts';
+import { isMissing, isTruthy } from './operators.ts';
 
 /** The states in which a condition is true and false. */
 export type Split = readonly [State | undefined, State | undefined];

@@ -2,13 +2,13 @@
  * Counters: the values of variables that `++` or `+=` has changed. The exact number is not kept, so that
  * loops converge. A counter is a term whose first argument is its minimum, if that is known.
  */
-import type { Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
-import { Flag, hasFlag, type Value } from '../domain/values.js';
-import { invalidate } from './errors/error-flow.js';
-import type { Interpreter } from './interpreter.js';
-import { bitwise, isSize, minimumOf, numberOf } from './operators.js';
-import { runState } from './run-state.js';
+import type { Site } from '../domain/sites.ts';
+import type { State } from '../domain/state.ts';
+import { Flag, hasFlag, type Value } from '../domain/values.ts';
+import { invalidate } from './errors/error-flow.ts';
+import type { Interpreter } from './interpreter.ts';
+import { bitwise, isSize, minimumOf, numberOf } from './operators.ts';
+import { runState } from './run-state.ts';
 
 interface FirstStep {
   readonly from: Value;

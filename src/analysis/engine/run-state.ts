@@ -1,5 +1,5 @@
-import { sideTable } from '../../support/side-table.js';
-import type { Interpreter } from './interpreter.js';
+import { sideTable } from '../../support/side-table.ts';
+import type { Interpreter } from './interpreter.ts';
 
 /**
  * Declares a table that one run fills as it goes. All paths and entry points of the run share it, so it is

@@ -1,17 +1,17 @@
 /* Wires the parts of the engine together. */
-import { Site } from '../domain/sites.js';
-import { Values } from '../domain/values.js';
-import type { Budget } from './limits/budget.js';
-import { callMethod, callValue } from './calls/calls.js';
-import { EntryPoints } from './entry-points/entry-points.js';
-import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.js';
-import { invoke, runForValues } from './entry-points/invoke.js';
-import type { Host, Interpreter } from './interpreter.js';
-import { Pruning } from './pruning/pruning.js';
-import { mayAffectOtherRoutes } from './servers/handler-chain.js';
-import { Summaries } from './calls/summaries.js';
-import { closureIn } from './objects/variables.js';
-import { Wiring } from './entry-points/wiring.js';
+import { Site } from '../domain/sites.ts';
+import { Values } from '../domain/values.ts';
+import type { Budget } from './limits/budget.ts';
+import { callMethod, callValue } from './calls/calls.ts';
+import { EntryPoints } from './entry-points/entry-points.ts';
+import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.ts';
+import { invoke, runForValues } from './entry-points/invoke.ts';
+import type { Host, Interpreter } from './interpreter.ts';
+import { Pruning } from './pruning/pruning.ts';
+import { mayAffectOtherRoutes } from './servers/handler-chain.ts';
+import { Summaries } from './calls/summaries.ts';
+import { closureIn } from './objects/variables.ts';
+import { Wiring } from './entry-points/wiring.ts';
 
 /**
  * Limits nested probes. A function that is run to learn a field's value may create an object whose own field

@@ -6,12 +6,12 @@
  * Asynchronous calls run at once here, so the engine executes the two assignments in the wrong order. The
  * next call, and the handler of a later transaction, must find the field cleared.
  */
-import { cell, withField } from '../domain/heap.js';
-import { isWithin, type Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
-import { isNullish, type Value } from '../domain/values.js';
-import type { Interpreter } from './interpreter.js';
-import { runState } from './run-state.js';
+import { cell, withField } from '../domain/heap.ts';
+import { isWithin, type Site } from '../domain/sites.ts';
+import type { State } from '../domain/state.ts';
+import { isNullish, type Value } from '../domain/values.ts';
+import type { Interpreter } from './interpreter.ts';
+import { runState } from './run-state.ts';
 
 interface Slot {
   readonly address: Value;

@@ -1,12 +1,12 @@
 /* Lowers assignments and destructuring patterns. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { staticName } from '../../support/syntax/static-name.js';
-import { withoutWrappers } from '../../support/syntax/unwrapped.js';
-import type { Builder } from './builder.js';
-import { lowerShortCircuit } from './conditions.js';
-import { isConstant, type Operand } from './instructions.js';
-import type { TypeTag } from './jsdoc.js';
-import { pathOf } from './names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { staticName } from '../../support/syntax/static-name.ts';
+import { withoutWrappers } from '../../support/syntax/unwrapped.ts';
+import type { Builder } from './builder.ts';
+import { lowerShortCircuit } from './conditions.ts';
+import { isConstant, type Operand } from './instructions.ts';
+import type { TypeTag } from './jsdoc.ts';
+import { pathOf } from './names.ts';
 
 export function lowerKey(b: Builder, key: TSESTree.Node, computed: boolean): Operand {
   const name = staticName(key, computed);

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import {
   isConstant,
   type Block,
@@ -12,9 +12,9 @@ import {
   type Terminator,
   type Variable,
   type Writer,
-} from './instructions.js';
-import type { TypeTag } from './jsdoc.js';
-import type { TypeExpression } from './type-expression.js';
+} from './instructions.ts';
+import type { TypeTag } from './jsdoc.ts';
+import type { TypeExpression } from './type-expression.ts';
 
 export const UNDEFINED: Operand = { constant: undefined };
 
@@ -107,11 +107,14 @@ export class Builder {
   readonly #free: Register[] = [];
   readonly #temporaries: Register[] = [];
 
-  constructor(
-    readonly module: ModuleContext,
-    readonly fn: IrFunction,
-    public scope: LexicalScope,
-  ) {
+  readonly module: ModuleContext;
+  readonly fn: IrFunction;
+  public scope: LexicalScope;
+
+  constructor(module: ModuleContext, fn: IrFunction, scope: LexicalScope) {
+    this.module = module;
+    this.fn = fn;
+    this.scope = scope;
     this.block = this.start(this.newBlock());
   }
 

@@ -1,12 +1,12 @@
 /* Lowers calls, member accesses and optional chains. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { staticName } from '../../support/syntax/static-name.js';
-import { withoutWrappers } from '../../support/syntax/unwrapped.js';
-import { lowerKey } from './assignments.js';
-import { UNDEFINED, type Builder } from './builder.js';
-import { BASE_CLASS, type Block, type Call, type Item, type Operand } from './instructions.js';
-import { pathOf } from './names.js';
-import { typeArgumentsOf } from './type-expression.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { staticName } from '../../support/syntax/static-name.ts';
+import { withoutWrappers } from '../../support/syntax/unwrapped.ts';
+import { lowerKey } from './assignments.ts';
+import { UNDEFINED, type Builder } from './builder.ts';
+import { BASE_CLASS, type Block, type Call, type Item, type Operand } from './instructions.ts';
+import { pathOf } from './names.ts';
+import { typeArgumentsOf } from './type-expression.ts';
 
 /** What surrounds a link of a chain. `skip` is where an optional link goes if its object is nullish. */
 interface Chain {

@@ -2,9 +2,9 @@
  * Which functions of a module change a variable or a field, and who calls them. Fields and callees are
  * matched by name.
  */
-import { oncePer } from '../../support/memoize.js';
-import { reachableFrom } from '../../support/work-list.js';
-import type { Call, Instruction, IrFunction, IrModule, Operand, Variable } from './instructions.js';
+import { oncePer } from '../../support/memoize.ts';
+import { reachableFrom } from '../../support/work-list.ts';
+import type { Call, Instruction, IrFunction, IrModule, Operand, Variable } from './instructions.ts';
 
 export interface VariableChange {
   readonly fn: IrFunction;

@@ -1,8 +1,8 @@
 /* Lowers short-circuit operators into branches. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { withoutWrappers } from '../../support/syntax/unwrapped.js';
-import type { Builder } from './builder.js';
-import type { Block, Operand, Register } from './instructions.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { withoutWrappers } from '../../support/syntax/unwrapped.ts';
+import type { Builder } from './builder.ts';
+import type { Block, Operand, Register } from './instructions.ts';
 
 /** Where a condition leads. Lowering continues in `next`, which is one of the two or a later block. */
 export interface Targets {

@@ -3,8 +3,8 @@
  * itself.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { UNDEFINED, type Builder, type Enclosure } from './builder.js';
-import type { Location, Operand } from './instructions.js';
+import { UNDEFINED, type Builder, type Enclosure } from './builder.ts';
+import type { Location, Operand } from './instructions.ts';
 
 type Finally = Extract<Enclosure, { kind: 'finally' }>;
 

@@ -1,19 +1,19 @@
 /* Lowers declarations, and records imports, exports and types. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { staticName } from '../../support/syntax/static-name.js';
-import { lowerBinding } from './assignments.js';
-import { addAlias, UNDEFINED, type Builder } from './builder.js';
-import { requiredSpecifier } from './calls.js';
-import { annotationOf, lowerFunction } from './functions.js';
-import { isConstant, type Operand, type Property } from './instructions.js';
-import { declarationOf, hoistedNames, lexicalNames, pathOf } from './names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { staticName } from '../../support/syntax/static-name.ts';
+import { lowerBinding } from './assignments.ts';
+import { addAlias, UNDEFINED, type Builder } from './builder.ts';
+import { requiredSpecifier } from './calls.ts';
+import { annotationOf, lowerFunction } from './functions.ts';
+import { isConstant, type Operand, type Property } from './instructions.ts';
+import { declarationOf, hoistedNames, lexicalNames, pathOf } from './names.ts';
 import {
   fieldTypesOf,
   neverReturnsWith,
   typeArgumentsOf,
   typeExpressionOf,
   type TypeExpression,
-} from './type-expression.js';
+} from './type-expression.ts';
 
 /** The hidden variable that holds `export default …`. */
 export const DEFAULT_EXPORT = 'default';

@@ -1,19 +1,19 @@
 /* Lowers functions: parameters, `this`, hoisting and the implicit return. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { FunctionNode } from '../../support/syntax/node-kinds.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
-import { lowerBinding } from './assignments.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { parametersOf } from '../../support/syntax/parameters.ts';
+import { lowerBinding } from './assignments.ts';
 import {
   Builder,
   UNDEFINED,
   type FunctionOptions,
   type ModuleContext,
   type LexicalScope,
-} from './builder.js';
-import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.js';
-import type { TypeTag } from './jsdoc.js';
-import { boundNames, hoistedNames, initialisedNames } from './names.js';
-import { neverReturnsWith, typeExpressionOf, type TypeExpression } from './type-expression.js';
+} from './builder.ts';
+import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.ts';
+import type { TypeTag } from './jsdoc.ts';
+import { boundNames, hoistedNames, initialisedNames } from './names.ts';
+import { neverReturnsWith, typeExpressionOf, type TypeExpression } from './type-expression.ts';
 
 type Header = Pick<IrFunction, 'name' | 'kind' | 'at'> &
   Partial<Pick<IrFunction, 'isAsync' | 'isGenerator' | 'isPrivate' | 'decorators'>>;

@@ -2,7 +2,7 @@
  * The intermediate representation: one control-flow graph for each function, over registers. It is plain data
  * without pointers into the syntax tree, so that the tree of a dependency can be dropped.
  */
-import type { NeverReturns, TypeExpression } from './type-expression.js';
+import type { NeverReturns, TypeExpression } from './type-expression.ts';
 
 /** A range of a source file. There is one object for each syntax node. */
 export interface Location {

@@ -1,5 +1,5 @@
 /* What the engine assumes of every lowered function. */
-import { failInvariant } from '../../support/invariant.js';
+import { failInvariant } from '../../support/invariant.ts';
 import {
   EXCEPTION,
   RECEIVER,
@@ -9,8 +9,8 @@ import {
   type IrModule,
   type Operand,
   type Variable,
-} from './instructions.js';
-import { liveRegisters, operandsOf, successorsOf, assignedRegisterOf } from './liveness.js';
+} from './instructions.ts';
+import { liveRegisters, operandsOf, successorsOf, assignedRegisterOf } from './liveness.ts';
 
 function problemInEdges(block: Block, { blocks }: IrFunction): string | undefined {
   const { index, terminator, handler } = block;

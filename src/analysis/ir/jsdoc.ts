@@ -3,7 +3,7 @@
  * producer in an object of options. A complete parser such as jsdoc-type-pratt-parser rejects the whole type
  * instead, also for some valid TypeScript.
  */
-import { collectionOf, OTHER_TYPE, type TypeExpression } from './type-expression.js';
+import { collectionOf, OTHER_TYPE, type TypeExpression } from './type-expression.ts';
 
 /** A name, a quoted string, an arrow, or any other single character. */
 const TOKEN = /[A-Za-z_$][\w$]*|'[^']*'|"[^"]*"|=>|[^\s]/g;

@@ -1,11 +1,11 @@
 /* Lowers the five loops. Each has one header and one back edge. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { LoopNode } from '../../support/syntax/node-kinds.js';
-import { lowerBinding } from './assignments.js';
-import type { Builder } from './builder.js';
-import { lowerCondition } from './conditions.js';
-import type { Block } from './instructions.js';
-import { boundNames, lexicalNames } from './names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { LoopNode } from '../../support/syntax/node-kinds.ts';
+import { lowerBinding } from './assignments.ts';
+import type { Builder } from './builder.ts';
+import { lowerCondition } from './conditions.ts';
+import type { Block } from './instructions.ts';
+import { boundNames, lexicalNames } from './names.ts';
 
 function lowerTest(b: Builder, test: TSESTree.Node | null, done: Block): void {
   const yes = b.newBlock();

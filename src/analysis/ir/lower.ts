@@ -1,15 +1,15 @@
 /* Lowers a syntax tree into the IR. This folder is the only part of the analysis that reads syntax. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { CHECKS_INVARIANTS } from '../../support/invariant.js';
-import { scriptStatements } from '../../support/syntax/script-statements.js';
-import type { ModuleContext, ModuleTables } from './builder.js';
-import { lowerExpression } from './expressions.js';
-import { beginFunction, hoistVariables } from './functions.js';
-import type { IrModule, Location } from './instructions.js';
-import { assertValidModule } from './invariants.js';
-import { typeTagsOf, type TypeTag } from './jsdoc.js';
-import { lowerStatements } from './statements.js';
-import type { TypeExpression } from './type-expression.js';
+import { CHECKS_INVARIANTS } from '../../support/invariant.ts';
+import { scriptStatements } from '../../support/syntax/script-statements.ts';
+import type { ModuleContext, ModuleTables } from './builder.ts';
+import { lowerExpression } from './expressions.ts';
+import { beginFunction, hoistVariables } from './functions.ts';
+import type { IrModule, Location } from './instructions.ts';
+import { assertValidModule } from './invariants.ts';
+import { typeTagsOf, type TypeTag } from './jsdoc.ts';
+import { lowerStatements } from './statements.ts';
+import type { TypeExpression } from './type-expression.ts';
 
 export interface ModuleSource {
   readonly file: string;

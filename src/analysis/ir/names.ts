@@ -1,8 +1,8 @@
 /* What declarations and callees are called, read from the syntax alone. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { nestedStatements } from '../../support/syntax/nested-statements.js';
-import { staticName } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { nestedStatements } from '../../support/syntax/nested-statements.ts';
+import { staticName } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
 
 /** The names that spell an expression: `this.log().warn` is `['this', 'log', 'warn']`. */
 export function pathOf(expression: TSESTree.Node): string[] {

@@ -2,9 +2,9 @@
  * Prints the IR for people. `%n` is a register, `@n` a function of the module and `bn` a block of the
  * function. Names and strings from the source are quoted, so that each instruction takes one line.
  */
-import { reachableFrom } from '../../support/work-list.js';
-import type { Block, Instruction, IrFunction, IrModule, Operand, Terminator } from './instructions.js';
-import { operandsOf, successorsOf, assignedRegisterOf } from './liveness.js';
+import { reachableFrom } from '../../support/work-list.ts';
+import type { Block, Instruction, IrFunction, IrModule, Operand, Terminator } from './instructions.ts';
+import { operandsOf, successorsOf, assignedRegisterOf } from './liveness.ts';
 
 type Code = Instruction | Terminator;
 

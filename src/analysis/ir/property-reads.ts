@@ -1,5 +1,5 @@
-import { isConstant, type IrFunction } from './instructions.js';
-import { allInstructionsOf } from './uses.js';
+import { isConstant, type IrFunction } from './instructions.ts';
+import { allInstructionsOf } from './uses.ts';
 
 /** Whether some of the functions read a property of that name. A variable of that name does not count. */
 export const readsProperty = (functions: readonly IrFunction[], name: string): boolean =>

@@ -1,8 +1,8 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { lowerBinding } from './assignments.js';
-import { UNDEFINED, type Builder } from './builder.js';
-import { lowerCondition } from './conditions.js';
-import { lowerJump, lowerReturn, lowerTryCatch, lowerTryFinally } from './control.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { lowerBinding } from './assignments.ts';
+import { UNDEFINED, type Builder } from './builder.ts';
+import { lowerCondition } from './conditions.ts';
+import { lowerJump, lowerReturn, lowerTryCatch, lowerTryFinally } from './control.ts';
 import {
   DEFAULT_EXPORT,
   hoistDeclarations,
@@ -10,10 +10,10 @@ import {
   lowerImportAlias,
   lowerNamespace,
   lowerVariables,
-} from './declarations.js';
-import { isConstant, type Location, type Operand } from './instructions.js';
-import { lowerLoop } from './loops.js';
-import { boundNames, declarationOf, lexicalNames } from './names.js';
+} from './declarations.ts';
+import { isConstant, type Location, type Operand } from './instructions.ts';
+import { lowerLoop } from './loops.ts';
+import { boundNames, declarationOf, lexicalNames } from './names.ts';
 
 function lowerIf(b: Builder, node: TSESTree.IfStatement): void {
   const [yes, done] = [b.newBlock(), b.newBlock()];

@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { ClientId } from '../../clients/index.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { ClientId } from '../../clients/index.ts';
 
 /** A type as it stands in an annotation or a JSDoc comment, in one form for both. */
 export type TypeExpression =

@@ -8,11 +8,11 @@ import {
   type ClientId,
   type Member,
   type ModuleShape,
-} from '../../clients/index.js';
-import { has, Status } from '../domain/errors.js';
-import { hasEnded } from '../domain/sessions.js';
-import type { State } from '../domain/state.js';
-import { shapeOf, constantTextOf, type Shape, type Term, type Value, type Values } from '../domain/values.js';
+} from '../../clients/index.ts';
+import { has, Status } from '../domain/errors.ts';
+import { hasEnded } from '../domain/sessions.ts';
+import type { State } from '../domain/state.ts';
+import { shapeOf, constantTextOf, type Shape, type Term, type Value, type Values } from '../domain/values.ts';
 
 export const RECORD: Shape = { is: 'record' };
 export const RECORDS: Shape = { is: 'list', item: () => RECORD };

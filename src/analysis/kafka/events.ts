@@ -2,15 +2,15 @@
  * What the checks subscribe to. They may set their own marks and statuses on a state, and change nothing
  * else.
  */
-import type { ClientId, MethodMember } from '../../clients/index.js';
-import type { ErrorRecord, OperationCall } from '../domain/errors.js';
-import type { Session } from '../domain/sessions.js';
-import type { Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
-import type { Term, Value } from '../domain/values.js';
-import type { EngineEvents, Exit, Invocation, Interpreter } from '../engine/interpreter.js';
-import type { Location } from '../ir/instructions.js';
-import type { Operation } from '../../taxonomy/index.js';
+import type { ClientId, MethodMember } from '../../clients/index.ts';
+import type { ErrorRecord, OperationCall } from '../domain/errors.ts';
+import type { Session } from '../domain/sessions.ts';
+import type { Site } from '../domain/sites.ts';
+import type { State } from '../domain/state.ts';
+import type { Term, Value } from '../domain/values.ts';
+import type { EngineEvents, Exit, Invocation, Interpreter } from '../engine/interpreter.ts';
+import type { Location } from '../ir/instructions.ts';
+import type { Operation } from '../../taxonomy/index.ts';
 
 /** A call of a client's method or class, whether or not it is an operation. */
 export interface ClientCall {

@@ -1,31 +1,31 @@
 /* Runs an operation, such as a send or a commit: tells the checks, and forks the path on which it fails. */
-import { onceByKey } from '../../support/memoize.js';
-import { profileOf, typeOf, type CallStyle, type ClientId } from '../../clients/index.js';
-import { newError, type OperationCall } from '../domain/errors.js';
-import { isActive, newSession, type Session } from '../domain/sessions.js';
-import type { Site } from '../domain/sites.js';
-import { returning, type Outcome, type State } from '../domain/state.js';
-import { shapeOf, type Value } from '../domain/values.js';
-import { variantTable, type VariantTable } from '../domain/variants.js';
-import { errorsWhere, markReplaced } from '../engine/errors/error-flow.js';
+import { onceByKey } from '../../support/memoize.ts';
+import { profileOf, typeOf, type CallStyle, type ClientId } from '../../clients/index.ts';
+import { newError, type OperationCall } from '../domain/errors.ts';
+import { isActive, newSession, type Session } from '../domain/sessions.ts';
+import type { Site } from '../domain/sites.ts';
+import { returning, type Outcome, type State } from '../domain/state.ts';
+import { shapeOf, type Value } from '../domain/values.ts';
+import { variantTable, type VariantTable } from '../domain/variants.ts';
+import { errorsWhere, markReplaced } from '../engine/errors/error-flow.ts';
 import {
   shouldExploreFailure,
   isKnownContinuation,
   noteContinuation,
-} from '../engine/limits/later-failures.js';
-import type { Invocation, Interpreter } from '../engine/interpreter.js';
-import { clearSettledPromises } from '../engine/self-clearing-promises.js';
-import { mayHaveRelease } from '../project/installed/releases.js';
-import type { Operation } from '../../taxonomy/index.js';
-import { kindOf } from './api.js';
-import type { Creations } from './creations.js';
-import type { ClientCall, Observer, OperationEvent } from './events.js';
-import { isOutsideSend } from './recognition/outside-sends.js';
-import { payloadOf } from './records/records.js';
-import { destinationOf } from './records/topics.js';
-import { advanceErrors } from './errors/error-relations.js';
-import { isAbortDecisive, isRenewal, transition } from './transitions.js';
-import { resultOf } from './calls/completion.js';
+} from '../engine/limits/later-failures.ts';
+import type { Invocation, Interpreter } from '../engine/interpreter.ts';
+import { clearSettledPromises } from '../engine/self-clearing-promises.ts';
+import { mayHaveRelease } from '../project/installed/releases.ts';
+import type { Operation } from '../../taxonomy/index.ts';
+import { kindOf } from './api.ts';
+import type { Creations } from './creations.ts';
+import type { ClientCall, Observer, OperationEvent } from './events.ts';
+import { isOutsideSend } from './recognition/outside-sends.ts';
+import { payloadOf } from './records/records.ts';
+import { destinationOf } from './records/topics.ts';
+import { advanceErrors } from './errors/error-relations.ts';
+import { isAbortDecisive, isRenewal, transition } from './transitions.ts';
+import { resultOf } from './calls/completion.ts';
 
 export const errorBitsOf = (state: State, producer: Value): number =>
   errorsWhere(state, (error) => error.producer === producer);
@@ -38,11 +38,15 @@ export class Operations {
   /** The last operation's table. An error of the application has none, so its tests use this one's client. */
   lastTable: VariantTable | undefined;
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly observer: Required<Observer>,
-    private readonly creations: Creations,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly observer: Required<Observer>;
+  private readonly creations: Creations;
+
+  constructor(interpreter: Interpreter, observer: Required<Observer>, creations: Creations) {
+    this.interpreter = interpreter;
+    this.observer = observer;
+    this.creations = creations;
+  }
 
   /** The ranges of a client's releases that the linted file cannot have. */
   readonly #excludedReleases = onceByKey((client: ClientId): readonly string[] => {

@@ -3,22 +3,22 @@
  * call of `work` and a commit. After any failure of Kafka it aborts, replaces the producer and rejects with a
  * `TransactionError`. Its own code is analysed only in its own file.
  */
-import { methodsOf, type ClientId } from '../../clients/index.js';
-import { has, Status, type ErrorRecord } from '../domain/errors.js';
-import { heapObject } from '../domain/heap.js';
-import { newSession } from '../domain/sessions.js';
-import type { Site } from '../domain/sites.js';
-import { returning, throwing, type Outcome, type State } from '../domain/state.js';
-import { fieldNameOf, shapeOf, type Closure, type Term, type Value } from '../domain/values.js';
-import { allocate } from '../engine/collections/collections.js';
-import { onCatch, onThrow } from '../engine/errors/error-flow.js';
-import { innerCall, type Invocation, type Interpreter, type Position } from '../engine/interpreter.js';
-import { awaitValue, runAsync } from '../engine/promises.js';
-import type { Location } from '../ir/instructions.js';
-import { MODEL_PREFIX } from '../project/project.js';
-import type { Operation } from '../../taxonomy/index.js';
-import { clientShape, handleTypeOf, kindOf, memberOf, memberValue, partOf } from './api.js';
-import { impliedCall, type ClientCalls } from './calls/client-calls.js';
+import { methodsOf, type ClientId } from '../../clients/index.ts';
+import { has, Status, type ErrorRecord } from '../domain/errors.ts';
+import { heapObject } from '../domain/heap.ts';
+import { newSession } from '../domain/sessions.ts';
+import type { Site } from '../domain/sites.ts';
+import { returning, throwing, type Outcome, type State } from '../domain/state.ts';
+import { fieldNameOf, shapeOf, type Closure, type Term, type Value } from '../domain/values.ts';
+import { allocate } from '../engine/collections/collections.ts';
+import { onCatch, onThrow } from '../engine/errors/error-flow.ts';
+import { innerCall, type Invocation, type Interpreter, type Position } from '../engine/interpreter.ts';
+import { awaitValue, runAsync } from '../engine/promises.ts';
+import type { Location } from '../ir/instructions.ts';
+import { MODEL_PREFIX } from '../project/project.ts';
+import type { Operation } from '../../taxonomy/index.ts';
+import { clientShape, handleTypeOf, kindOf, memberOf, memberValue, partOf } from './api.ts';
+import { impliedCall, type ClientCalls } from './calls/client-calls.ts';
 
 /** Like a library's model, the runner has no lines: what happens in it is placed at the user's call. */
 const IN_RUNNER: Location = { file: `${MODEL_PREFIX}runner`, start: 0, end: 0, line: 1, column: 0 };
@@ -27,13 +27,25 @@ export const isInRunner = (site: Site | undefined): boolean => site?.at === IN_R
 
 /** One call of `run`. */
 class Run {
+  private readonly interpreter: Interpreter;
+  private readonly calls: ClientCalls;
+  private readonly runner: Term;
+  private readonly client: ClientId;
+  private readonly call: Invocation;
+
   constructor(
-    private readonly interpreter: Interpreter,
-    private readonly calls: ClientCalls,
-    private readonly runner: Term,
-    private readonly client: ClientId,
-    private readonly call: Invocation,
-  ) {}
+    interpreter: Interpreter,
+    calls: ClientCalls,
+    runner: Term,
+    client: ClientId,
+    call: Invocation,
+  ) {
+    this.interpreter = interpreter;
+    this.calls = calls;
+    this.runner = runner;
+    this.client = client;
+    this.call = call;
+  }
 
   #invocation(step: string, state: State, args: readonly Value[] = []): Invocation {
     const site = this.call.site.child(this.interpreter.values.constant(step), IN_RUNNER);

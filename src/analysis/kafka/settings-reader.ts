@@ -1,13 +1,13 @@
 /* Reads the settings that a producer or a consumer is made with. */
-import type { HeapObject } from '../domain/heap.js';
-import { isJoinedWithout } from '../domain/joined-fields.js';
-import type { State } from '../domain/state.js';
-import { isNullish, constantTextOf, type Value } from '../domain/values.js';
-import { noteLongImport } from '../engine/imports.js';
-import type { Interpreter } from '../engine/interpreter.js';
-import { spreadsOf } from '../engine/objects/object-literals.js';
-import { overrideOf } from '../engine/objects/overrides.js';
-import type { Location } from '../ir/instructions.js';
+import type { HeapObject } from '../domain/heap.ts';
+import { isJoinedWithout } from '../domain/joined-fields.ts';
+import type { State } from '../domain/state.ts';
+import { isNullish, constantTextOf, type Value } from '../domain/values.ts';
+import { noteLongImport } from '../engine/imports.ts';
+import type { Interpreter } from '../engine/interpreter.ts';
+import { spreadsOf } from '../engine/objects/object-literals.ts';
+import { overrideOf } from '../engine/objects/overrides.ts';
+import type { Location } from '../ir/instructions.ts';
 
 export interface Given {
   readonly value: Value;

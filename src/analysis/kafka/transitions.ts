@@ -3,19 +3,19 @@
  * gives one state whose error can be any of the operation's variants. A path follows one failure at a time,
  * and in addition the failure of the abort that cleans up after it.
  */
-import { profileOf } from '../../clients/index.js';
-import { MAY_END } from '../../clients/java-methods.js';
-import type { AbortProof } from '../../clients/profile.js';
-import { has, joinPayloads, newError, Status, withStatus, type ErrorRecord } from '../domain/errors.js';
-import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
-import { isWithin, type Site } from '../domain/sites.js';
-import { returning, throwing, type Outcome, type State } from '../domain/state.js';
-import type { Value, Values } from '../domain/values.js';
-import { endPath } from '../engine/limits/abandoned-paths.js';
-import type { Operation } from '../../taxonomy/index.js';
-import { kindOf } from './api.js';
-import { isAbortAlwaysRefused } from './errors/effects.js';
-import type { ClientCall, OperationEvent } from './events.js';
+import { profileOf } from '../../clients/index.ts';
+import { MAY_END } from '../../clients/java-methods.ts';
+import type { AbortProof } from '../../clients/profile.ts';
+import { has, joinPayloads, newError, Status, withStatus, type ErrorRecord } from '../domain/errors.ts';
+import { hasEnded, type Phase, type Session } from '../domain/sessions.ts';
+import { isWithin, type Site } from '../domain/sites.ts';
+import { returning, throwing, type Outcome, type State } from '../domain/state.ts';
+import type { Value, Values } from '../domain/values.ts';
+import { endPath } from '../engine/limits/abandoned-paths.ts';
+import type { Operation } from '../../taxonomy/index.ts';
+import { kindOf } from './api.ts';
+import { isAbortAlwaysRefused } from './errors/effects.ts';
+import type { ClientCall, OperationEvent } from './events.ts';
 
 /** The phase after a commit or an abort has succeeded, and after it has failed. */
 const END_PHASES: Partial<Record<Operation, { readonly success: Phase; readonly failure: Phase }>> = {

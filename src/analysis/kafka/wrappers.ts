@@ -1,16 +1,16 @@
 /* The modules that the settings declare to wrap or re-export a client. */
 import { posix, resolve, win32 } from 'node:path';
-import { oncePer } from '../../support/memoize.js';
-import type { LazyShape, Shape } from '../domain/values.js';
-import { loadLibrary } from '../project/load-library.js';
+import { oncePer } from '../../support/memoize.ts';
+import type { LazyShape, Shape } from '../domain/values.ts';
+import { loadLibrary } from '../project/load-library.ts';
 import {
   typeOfKind,
   type ExportSetting,
   type Settings,
   type ValueKind,
   type WrapperModule,
-} from '../../settings.js';
-import { clientShape, exportedType } from './api.js';
+} from '../../settings.ts';
+import { clientShape, exportedType } from './api.ts';
 
 const isRelative = (specifier: string): boolean => /^\.{0,2}(\/|$)/.test(specifier);
 /** `./kafka/index.ts` becomes `./kafka`. The look-behind keeps a bare `/index` from becoming empty. */

@@ -1,4 +1,4 @@
-import { sameNames } from './libraries/library.js';
+import { sameNames } from './libraries/library.ts';
 
 /*
  * The methods of arrays, sets and maps that take a callback or another set. Most apply to unknown receivers

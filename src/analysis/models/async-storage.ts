@@ -2,14 +2,14 @@
  * `AsyncLocalStorage`. An asynchronous callback runs at once, so its store is a field that is set for the
  * time of the call.
  */
-import type { Outcome, State } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
-import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
-import { patch } from '../engine/objects/objects.js';
-import { callThrough, isTransparent } from '../engine/calls/transparent-calls.js';
-import { callUnknown, escape } from '../engine/calls/unknown-calls.js';
-import { computing } from './intrinsics.js';
-import { runState } from '../engine/run-state.js';
+import type { Outcome, State } from '../domain/state.ts';
+import type { Value } from '../domain/values.ts';
+import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.ts';
+import { patch } from '../engine/objects/objects.ts';
+import { callThrough, isTransparent } from '../engine/calls/transparent-calls.ts';
+import { callUnknown, escape } from '../engine/calls/unknown-calls.ts';
+import { computing } from './intrinsics.ts';
+import { runState } from '../engine/run-state.ts';
 
 const STORE = '[store]';
 

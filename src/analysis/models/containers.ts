@@ -3,15 +3,15 @@
  * (container/container.js, syntax/). A call that registers something is still a call of unknown code, whose
  * result stands for the registration in the calls chained to it.
  */
-import { Status } from '../domain/errors.js';
-import { looksLikeContainer } from '../name-guesses/control-flow.js';
-import { returning } from '../domain/state.js';
-import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
-import { caughtErrors, mark } from '../engine/errors/error-flow.js';
-import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
-import { callUnknown } from '../engine/calls/unknown-calls.js';
-import { decoratedClasses, registerService, resolve, scopeCache, type Service } from './services.js';
-import { runState } from '../engine/run-state.js';
+import { Status } from '../domain/errors.ts';
+import { looksLikeContainer } from '../name-guesses/control-flow.ts';
+import { returning } from '../domain/state.ts';
+import { libraryNameOf, constantTextOf, type Value } from '../domain/values.ts';
+import { caughtErrors, mark } from '../engine/errors/error-flow.ts';
+import type { Invocation, Interpreter, Native } from '../engine/interpreter.ts';
+import { callUnknown } from '../engine/calls/unknown-calls.ts';
+import { decoratedClasses, registerService, resolve, scopeCache, type Service } from './services.ts';
+import { runState } from '../engine/run-state.ts';
 
 /** Returns the value of the call. If it returns undefined, the value is `result`, an unknown one. */
 type Method = (interpreter: Interpreter, call: Invocation, result: Value) => Value | undefined;

@@ -2,15 +2,15 @@
  * Applies the project's own method decorators: TypeScript's legacy ones, which get a descriptor, and standard
  * ones, which get the method.
  */
-import { heapObject, withField } from '../domain/heap.js';
-import { capturedCells } from '../domain/reachability.js';
-import type { Site } from '../domain/sites.js';
-import { returning, type Outcome, type State } from '../domain/state.js';
-import { isNullish, constantTextOf, type Closure, type Value } from '../domain/values.js';
-import { allocate } from '../engine/collections/collections.js';
-import { runForValues } from '../engine/entry-points/invoke.js';
-import { outerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
-import { isRelevant } from '../engine/calls/relevant-calls.js';
+import { heapObject, withField } from '../domain/heap.ts';
+import { capturedCells } from '../domain/reachability.ts';
+import type { Site } from '../domain/sites.ts';
+import { returning, type Outcome, type State } from '../domain/state.ts';
+import { isNullish, constantTextOf, type Closure, type Value } from '../domain/values.ts';
+import { allocate } from '../engine/collections/collections.ts';
+import { runForValues } from '../engine/entry-points/invoke.ts';
+import { outerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.ts';
+import { isRelevant } from '../engine/calls/relevant-calls.ts';
 
 /** The first result of calling a function. It is executed whatever its size. */
 function resultOf(

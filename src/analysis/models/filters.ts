@@ -2,19 +2,19 @@
  * Filters a table by an error, as in `ROWS.filter((row) => row.code === error.code)`. A loop would fork at
  * each row, and test all later rows on every path. Here each row is tested once, for all variants.
  */
-import { MAX_ROWS } from '../coverage-limits.js';
-import { variantsOf } from '../domain/errors.js';
-import { heapObject } from '../domain/heap.js';
-import { returning, type Outcome, type State } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
-import { allocate } from '../engine/collections/collections.js';
-import { assume } from '../engine/conditions.js';
-import { errorsIn } from '../engine/errors/error-flow.js';
-import { noteChoice } from '../engine/tables/look-ups.js';
-import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
-import { hasWrites } from '../engine/calls/skipped-effects.js';
-import { isTable, noteRows } from '../engine/tables/tables.js';
-import { isRelevant } from '../engine/calls/relevant-calls.js';
+import { MAX_ROWS } from '../coverage-limits.ts';
+import { variantsOf } from '../domain/errors.ts';
+import { heapObject } from '../domain/heap.ts';
+import { returning, type Outcome, type State } from '../domain/state.ts';
+import type { Value } from '../domain/values.ts';
+import { allocate } from '../engine/collections/collections.ts';
+import { assume } from '../engine/conditions.ts';
+import { errorsIn } from '../engine/errors/error-flow.ts';
+import { noteChoice } from '../engine/tables/look-ups.ts';
+import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.ts';
+import { hasWrites } from '../engine/calls/skipped-effects.ts';
+import { isTable, noteRows } from '../engine/tables/tables.ts';
+import { isRelevant } from '../engine/calls/relevant-calls.ts';
 
 /**
  * The variants of an error for which a predicate accepts a row. Undefined if it may throw, or the error does

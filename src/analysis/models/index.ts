@@ -2,22 +2,22 @@
  * The knowledge about built-ins and libraries, keyed by module and export. A model is either a native (a
  * TypeScript function that computes a call's outcomes), or JavaScript that is analysed like the user's.
  */
-import { decorate } from '../engine/entry-points/attached.js';
-import type { Model, Models } from '../engine/interpreter.js';
-import { DECORATE_METHOD } from '../engine/operators.js';
-import type { Location } from '../ir/instructions.js';
-import { lowerModule } from '../ir/lower.js';
-import { onceByKey } from '../../support/memoize.js';
-import { isNamed, type Settings } from '../../settings.js';
-import { parseJavaScript } from '../project/parse.js';
-import { MODEL_PREFIX } from '../project/project.js';
-import { ARRAY_MODELS, ARRAY_SOURCE } from './arrays.js';
-import { findStorageMethod } from './async-storage.js';
-import { findBuiltIn, isGlobal } from './built-ins.js';
-import { COLLECTION_METHODS } from './collections.js';
-import { findContainerMethod } from './containers.js';
-import { decorateMethod } from './decorators.js';
-import { EVENT_NATIVES } from './events.js';
+import { decorate } from '../engine/entry-points/attached.ts';
+import type { Model, Models } from '../engine/interpreter.ts';
+import { DECORATE_METHOD } from '../engine/operators.ts';
+import type { Location } from '../ir/instructions.ts';
+import { lowerModule } from '../ir/lower.ts';
+import { onceByKey } from '../../support/memoize.ts';
+import { isNamed, type Settings } from '../../settings.ts';
+import { parseJavaScript } from '../project/parse.ts';
+import { MODEL_PREFIX } from '../project/project.ts';
+import { ARRAY_MODELS, ARRAY_SOURCE } from './arrays.ts';
+import { findStorageMethod } from './async-storage.ts';
+import { findBuiltIn, isGlobal } from './built-ins.ts';
+import { COLLECTION_METHODS } from './collections.ts';
+import { findContainerMethod } from './containers.ts';
+import { decorateMethod } from './decorators.ts';
+import { EVENT_NATIVES } from './events.ts';
 import {
   entryKindOf,
   isScheduler,
@@ -26,19 +26,19 @@ import {
   jobQueueOf,
   returnsApplication,
   routeKindOf,
-} from './frameworks.js';
-import { INTRINSICS } from './intrinsics.js';
-import { exitsBeforeSettling } from './libraries/close-with-grace.js';
-import { TS_PATTERN } from './libraries/ts-pattern.js';
-import { isLogger } from './loggers.js';
-import { LIBRARIES } from './libraries/index.js';
-import type { Library } from './libraries/library.js';
-import { findPatternFunction } from './patterns.js';
-import { PROMISE_MODELS, PROMISE_NATIVES, PROMISE_SOURCE } from './promises.js';
-import { ITERATORS, SEQUENCE_NATIVES, STREAMS } from './sequences.js';
-import { resolveServices, singletonOf } from './services.js';
-import { TABLE_NATIVES } from './tables.js';
-import { findTaxonomyFunction, taxonomyDataOf } from './taxonomy.js';
+} from './frameworks.ts';
+import { INTRINSICS } from './intrinsics.ts';
+import { exitsBeforeSettling } from './libraries/close-with-grace.ts';
+import { TS_PATTERN } from './libraries/ts-pattern.ts';
+import { isLogger } from './loggers.ts';
+import { LIBRARIES } from './libraries/index.ts';
+import type { Library } from './libraries/library.ts';
+import { findPatternFunction } from './patterns.ts';
+import { PROMISE_MODELS, PROMISE_NATIVES, PROMISE_SOURCE } from './promises.ts';
+import { ITERATORS, SEQUENCE_NATIVES, STREAMS } from './sequences.ts';
+import { resolveServices, singletonOf } from './services.ts';
+import { TABLE_NATIVES } from './tables.ts';
+import { findTaxonomyFunction, taxonomyDataOf } from './taxonomy.ts';
 
 const SOURCES: readonly Library[] = [
   { source: PROMISE_SOURCE, exports: PROMISE_MODELS },

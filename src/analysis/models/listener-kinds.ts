@@ -1,14 +1,14 @@
 /* The emitters of Node.js that call a listener in a way of their own. */
-import { objectsInChainOf } from '../domain/prototypes.js';
-import { libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
-import { listenersFor, mayAnyAct } from '../engine/calls/added-listeners.js';
-import { functionsIn, irNodesIn, mayReach } from '../engine/calls/reached-code.js';
-import { isStream } from '../engine/collections/sequence-kinds.js';
-import type { Interpreter, Invocation } from '../engine/interpreter.js';
-import type { Operand } from '../ir/instructions.js';
-import { calleeNameOf, instructionsOf } from '../ir/uses.js';
-import { constantKeyOf, References } from '../project/references.js';
-import { optionOf } from './intrinsics.js';
+import { objectsInChainOf } from '../domain/prototypes.ts';
+import { libraryNameOf, constantTextOf, type Value } from '../domain/values.ts';
+import { listenersFor, mayAnyAct } from '../engine/calls/added-listeners.ts';
+import { functionsIn, irNodesIn, mayReach } from '../engine/calls/reached-code.ts';
+import { isStream } from '../engine/collections/sequence-kinds.ts';
+import type { Interpreter, Invocation } from '../engine/interpreter.ts';
+import type { Operand } from '../ir/instructions.ts';
+import { calleeNameOf, instructionsOf } from '../ir/uses.ts';
+import { constantKeyOf, References } from '../project/references.ts';
+import { optionOf } from './intrinsics.ts';
 
 const OPTION = 'captureRejections';
 

@@ -1,7 +1,7 @@
 /* Recognises loggers, metrics and error reporters: they read their arguments and let nothing escape. */
-import { isNamed, type Settings } from '../../settings.js';
-import { oncePer } from '../../support/memoize.js';
-import { looksLikeLogging } from '../name-guesses/logging.js';
+import { isNamed, type Settings } from '../../settings.ts';
+import { oncePer } from '../../support/memoize.ts';
+import { looksLikeLogging } from '../name-guesses/logging.ts';
 
 interface LoggingPackage {
   /** The package's name, or `@scope/` for all packages of a scope. */

@@ -1,16 +1,16 @@
 /* The patterns of ts-pattern. Matching one makes the tests that a hand-written condition would. */
-import { heapObject, type HeapObject } from '../domain/heap.js';
-import { reachable } from '../domain/reachability.js';
-import { returning, type Outcome, type State } from '../domain/state.js';
-import { isCallable, libraryNameOf, constantTextOf, type Value } from '../domain/values.js';
-import { allocate } from '../engine/collections/collections.js';
-import { assume } from '../engine/conditions.js';
-import { caughtErrors } from '../engine/errors/error-flow.js';
-import { hasConstantKeys } from '../engine/objects/keys.js';
-import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
-import { hasProperty, load, outcomesOf } from '../engine/objects/objects.js';
-import { evaluate, isMissing, testNullish, negate } from '../engine/operators.js';
-import { computing } from './intrinsics.js';
+import { heapObject, type HeapObject } from '../domain/heap.ts';
+import { reachable } from '../domain/reachability.ts';
+import { returning, type Outcome, type State } from '../domain/state.ts';
+import { isCallable, libraryNameOf, constantTextOf, type Value } from '../domain/values.ts';
+import { allocate } from '../engine/collections/collections.ts';
+import { assume } from '../engine/conditions.ts';
+import { caughtErrors } from '../engine/errors/error-flow.ts';
+import { hasConstantKeys } from '../engine/objects/keys.ts';
+import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.ts';
+import { hasProperty, load, outcomesOf } from '../engine/objects/objects.ts';
+import { evaluate, isMissing, testNullish, negate } from '../engine/operators.ts';
+import { computing } from './intrinsics.ts';
 
 const MEMBER = /^ts-pattern:(?:P|Pattern)\.(?:(.+)\.)?(\w+)$/;
 
@@ -65,12 +65,17 @@ const dependsOnKey = (interpreter: Interpreter, state: State, pattern: Value): b
   mayMatchUndefined(interpreter, state, pattern);
 
 class Matcher {
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly call: Invocation,
-    private readonly value: Value,
-    private readonly depth = 0,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly call: Invocation;
+  private readonly value: Value;
+  private readonly depth: number;
+
+  constructor(interpreter: Interpreter, call: Invocation, value: Value, depth = 0) {
+    this.interpreter = interpreter;
+    this.call = call;
+    this.value = value;
+    this.depth = depth;
+  }
 
   #holds(condition: Value): Test {
     const { interpreter } = this;

@@ -1,22 +1,22 @@
 /* Promises. */
-import { DoubtReason } from '../domain/doubts.js';
-import { heapObject, withField } from '../domain/heap.js';
-import { encloses, entrySiteOf } from '../domain/sites.js';
-import { returning, throwing } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
-import { isMadeByHandler } from '../engine/calls/observers.js';
-import { allocate } from '../engine/collections/collections.js';
-import { doubt, errorsIn, onThrow } from '../engine/errors/error-flow.js';
-import { innerCall, type Interpreter, type Invocation, type Native } from '../engine/interpreter.js';
-import { assumeExit } from '../engine/errors/process-exit.js';
-import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
-import { noteEffect } from '../engine/errors/reactions.js';
-import { behaviourOf } from '../engine/entry-points/entry-kinds.js';
-import { escape } from '../engine/calls/unknown-calls.js';
-import { instructionsOf } from '../ir/uses.js';
-import { isModelCode } from '../project/project.js';
-import { computing } from './intrinsics.js';
-import { RACE_NATIVES } from './races.js';
+import { DoubtReason } from '../domain/doubts.ts';
+import { heapObject, withField } from '../domain/heap.ts';
+import { encloses, entrySiteOf } from '../domain/sites.ts';
+import { returning, throwing } from '../domain/state.ts';
+import type { Value } from '../domain/values.ts';
+import { isMadeByHandler } from '../engine/calls/observers.ts';
+import { allocate } from '../engine/collections/collections.ts';
+import { doubt, errorsIn, onThrow } from '../engine/errors/error-flow.ts';
+import { innerCall, type Interpreter, type Invocation, type Native } from '../engine/interpreter.ts';
+import { assumeExit } from '../engine/errors/process-exit.ts';
+import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.ts';
+import { noteEffect } from '../engine/errors/reactions.ts';
+import { behaviourOf } from '../engine/entry-points/entry-kinds.ts';
+import { escape } from '../engine/calls/unknown-calls.ts';
+import { instructionsOf } from '../ir/uses.ts';
+import { isModelCode } from '../project/project.ts';
+import { computing } from './intrinsics.ts';
+import { RACE_NATIVES } from './races.ts';
 
 export const PROMISE_SOURCE = `
 async function then(onFulfilled, onRejected) {

@@ -2,18 +2,18 @@
  * `Promise.race` of an operation and a timer. A timer does not cancel the operation, so the path on which it
  * wins keeps the operation in its session until the code awaits it or ends the transaction.
  */
-import type { Operation } from '../../taxonomy/index.js';
-import { APPLICATION_ERROR, Status } from '../domain/errors.js';
-import { withField } from '../domain/heap.js';
-import { reachable } from '../domain/reachability.js';
-import type { Phase } from '../domain/sessions.js';
-import { returning, type Outcome, type State } from '../domain/state.js';
-import { isCallable, type Value } from '../domain/values.js';
-import { elementsOf } from '../engine/collections/collections.js';
-import { errorsIn, errorsWhere, mark } from '../engine/errors/error-flow.js';
-import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.js';
-import { awaitValue, isCallResult } from '../engine/promises.js';
-import { computing } from './intrinsics.js';
+import type { Operation } from '../../taxonomy/index.ts';
+import { APPLICATION_ERROR, Status } from '../domain/errors.ts';
+import { withField } from '../domain/heap.ts';
+import { reachable } from '../domain/reachability.ts';
+import type { Phase } from '../domain/sessions.ts';
+import { returning, type Outcome, type State } from '../domain/state.ts';
+import { isCallable, type Value } from '../domain/values.ts';
+import { elementsOf } from '../engine/collections/collections.ts';
+import { errorsIn, errorsWhere, mark } from '../engine/errors/error-flow.ts';
+import { innerCall, type Invocation, type Interpreter, type Native } from '../engine/interpreter.ts';
+import { awaitValue, isCallResult } from '../engine/promises.ts';
+import { computing } from './intrinsics.ts';
 
 /** The field of a deferred promise that holds the callback of its timer. */
 const TIMER = '$timer';

@@ -1,8 +1,8 @@
 /* Recognises the promise of a request's body. Waiting for it holds no other request back. */
-import { reachable } from '../domain/reachability.js';
-import { fieldNameOf, isCallable, ownersOf, constantTextOf, type Value } from '../domain/values.js';
-import { isArgument } from '../engine/entry-points/invoke.js';
-import type { Invocation, Interpreter } from '../engine/interpreter.js';
+import { reachable } from '../domain/reachability.ts';
+import { fieldNameOf, isCallable, ownersOf, constantTextOf, type Value } from '../domain/values.ts';
+import { isArgument } from '../engine/entry-points/invoke.ts';
+import type { Invocation, Interpreter } from '../engine/interpreter.ts';
 
 const BODY_READER = /^(?:json|text|formData|parseBody|arrayBuffer|blob|bytes|file|toArray)$/;
 

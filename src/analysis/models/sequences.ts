@@ -2,11 +2,11 @@
  * The helpers of iterators and streams. An iterator's are lazy. A stream's also await each callback, up to
  * their `concurrency`. `filter`, `take` and `drop` are taken to keep every element.
  */
-import { allocate } from '../engine/collections/collections.js';
-import { withStep, type SequenceKind } from '../engine/collections/lazy-sequences.js';
-import type { Native } from '../engine/interpreter.js';
-import { computing } from './intrinsics.js';
-import { sameNames, type Library } from './libraries/library.js';
+import { allocate } from '../engine/collections/collections.ts';
+import { withStep, type SequenceKind } from '../engine/collections/lazy-sequences.ts';
+import type { Native } from '../engine/interpreter.ts';
+import { computing } from './intrinsics.ts';
+import { sameNames, type Library } from './libraries/library.ts';
 
 /** The function of the model that runs a callback of a stream whose concurrency is above one. */
 export const RUN_IN_STREAM = 'runInStream';

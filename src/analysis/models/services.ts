@@ -3,9 +3,9 @@
  * first use. All containers of a run share one registry, so a token that is registered in two ways is
  * unknown.
  */
-import { heapObject } from '../domain/heap.js';
-import { entrySiteOf, Site } from '../domain/sites.js';
-import { State } from '../domain/state.js';
+import { heapObject } from '../domain/heap.ts';
+import { entrySiteOf, Site } from '../domain/sites.ts';
+import { State } from '../domain/state.ts';
 import {
   libraryNameOf,
   nameIn,
@@ -13,19 +13,19 @@ import {
   constantTextOf,
   type Closure,
   type Value,
-} from '../domain/values.js';
-import { allocate } from '../engine/collections/collections.js';
-import { transactingMembersOf } from '../engine/entry-points/dependencies.js';
-import { runForValues } from '../engine/entry-points/invoke.js';
-import { isComputed, nameOf } from '../engine/objects/keys.js';
-import { isAfterFailure, outerCall, type Interpreter } from '../engine/interpreter.js';
-import { classOfShape, patch } from '../engine/objects/objects.js';
-import { resolveType } from '../engine/objects/shapes.js';
-import { publish } from '../engine/shared-state.js';
-import { injectedField } from '../ir/instructions.js';
-import { instructionsOf } from '../ir/uses.js';
-import { reachableFrom } from '../../support/work-list.js';
-import { runState } from '../engine/run-state.js';
+} from '../domain/values.ts';
+import { allocate } from '../engine/collections/collections.ts';
+import { transactingMembersOf } from '../engine/entry-points/dependencies.ts';
+import { runForValues } from '../engine/entry-points/invoke.ts';
+import { isComputed, nameOf } from '../engine/objects/keys.ts';
+import { isAfterFailure, outerCall, type Interpreter } from '../engine/interpreter.ts';
+import { classOfShape, patch } from '../engine/objects/objects.ts';
+import { resolveType } from '../engine/objects/shapes.ts';
+import { publish } from '../engine/shared-state.ts';
+import { injectedField } from '../ir/instructions.ts';
+import { instructionsOf } from '../ir/uses.ts';
+import { reachableFrom } from '../../support/work-list.ts';
+import { runState } from '../engine/run-state.ts';
 
 export interface Service {
   kind: 'class' | 'factory' | 'value' | 'alias';

@@ -1,9 +1,9 @@
 /* `process.kill(process.pid, signal)`. */
-import { constantTextOf } from '../domain/values.js';
-import { hasWaitingSignalListener } from '../engine/calls/recovering-listeners.js';
-import { noteWait, runInBackground } from '../engine/errors/late-exits.js';
-import { assumeExit } from '../engine/errors/process-exit.js';
-import type { Native } from '../engine/interpreter.js';
+import { constantTextOf } from '../domain/values.ts';
+import { hasWaitingSignalListener } from '../engine/calls/recovering-listeners.ts';
+import { noteWait, runInBackground } from '../engine/errors/late-exits.ts';
+import { assumeExit } from '../engine/errors/process-exit.ts';
+import type { Native } from '../engine/interpreter.ts';
 
 /**
  * A signal is assumed to end the process. If a listener shuts down gracefully, the caller goes on meanwhile.

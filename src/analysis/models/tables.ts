@@ -2,16 +2,16 @@
  * The built-ins that are evaluated only where they build or search a constant table. Elsewhere their results
  * stay symbolic.
  */
-import { CONVERSIONS } from '../domain/conversions.js';
-import { heapObject } from '../domain/heap.js';
-import { isNullish, constantTextOf, type Value } from '../domain/values.js';
-import { allocate } from '../engine/collections/collections.js';
-import { keysOf, nameOf } from '../engine/objects/keys.js';
-import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
-import { hasProperty } from '../engine/objects/objects.js';
-import { isSetUp, isTableCode } from '../engine/tables/tables.js';
-import { uninterpreted } from '../engine/calls/unknown-calls.js';
-import { computing } from './intrinsics.js';
+import { CONVERSIONS } from '../domain/conversions.ts';
+import { heapObject } from '../domain/heap.ts';
+import { isNullish, constantTextOf, type Value } from '../domain/values.ts';
+import { allocate } from '../engine/collections/collections.ts';
+import { keysOf, nameOf } from '../engine/objects/keys.ts';
+import type { Invocation, Interpreter, Native } from '../engine/interpreter.ts';
+import { hasProperty } from '../engine/objects/objects.ts';
+import { isSetUp, isTableCode } from '../engine/tables/tables.ts';
+import { uninterpreted } from '../engine/calls/unknown-calls.ts';
+import { computing } from './intrinsics.ts';
 
 type Compute = (interpreter: Interpreter, call: Invocation, first: Value, second: Value) => Value | undefined;
 

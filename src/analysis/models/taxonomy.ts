@@ -1,20 +1,20 @@
 /* This package's own `./taxonomy` export. Its look-ups are answered by calling the real functions. */
-import { knownNames, rowsCalled } from '../../clients/called.js';
-import { profiles, rowsSpelled, spellingsOf } from '../../clients/index.js';
-import * as taxonomy from '../../taxonomy/index.js';
-import { heapObject } from '../domain/heap.js';
-import { Site } from '../domain/sites.js';
-import type { Outcome } from '../domain/state.js';
-import { fieldNameOf, type Value } from '../domain/values.js';
-import { caughtErrors } from '../engine/errors/error-flow.js';
-import { endPath } from '../engine/limits/abandoned-paths.js';
-import { isErrorKey, lookUpByError } from '../engine/tables/look-ups.js';
-import type { Invocation, Interpreter, Native } from '../engine/interpreter.js';
-import { equals } from '../engine/operators.js';
-import { uninterpreted } from '../engine/calls/unknown-calls.js';
-import type { Primitive } from '../ir/instructions.js';
-import { computing } from './intrinsics.js';
-import { runState } from '../engine/run-state.js';
+import { knownNames, rowsCalled } from '../../clients/called.ts';
+import { profiles, rowsSpelled, spellingsOf } from '../../clients/index.ts';
+import * as taxonomy from '../../taxonomy/index.ts';
+import { heapObject } from '../domain/heap.ts';
+import { Site } from '../domain/sites.ts';
+import type { Outcome } from '../domain/state.ts';
+import { fieldNameOf, type Value } from '../domain/values.ts';
+import { caughtErrors } from '../engine/errors/error-flow.ts';
+import { endPath } from '../engine/limits/abandoned-paths.ts';
+import { isErrorKey, lookUpByError } from '../engine/tables/look-ups.ts';
+import type { Invocation, Interpreter, Native } from '../engine/interpreter.ts';
+import { equals } from '../engine/operators.ts';
+import { uninterpreted } from '../engine/calls/unknown-calls.ts';
+import type { Primitive } from '../ir/instructions.ts';
+import { computing } from './intrinsics.ts';
+import { runState } from '../engine/run-state.ts';
 
 const MODULE = 'eslint-plugin-kafka-transactions/taxonomy:';
 

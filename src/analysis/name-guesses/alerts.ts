@@ -1,5 +1,5 @@
 /* Guesses whether a call or a write only passes information on, and neither keeps nor confirms a record. */
-import { wordsIn } from './words.js';
+import { wordsIn } from './words.ts';
 
 const ALERTING_VERBS = /^(?:alert|notify|page)$/;
 const SENDING_VERBS = /^(?:send|post|trigger|raise|fire|fetch|error)$/;

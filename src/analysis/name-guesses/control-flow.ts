@@ -1,7 +1,7 @@
 /* Guesses whether a call throws, and whether and how often it calls other functions. */
-import { recoveryNamedBy } from './recovery.js';
-import { looksLikeAnswer } from './responses.js';
-import { wordsIn } from './words.js';
+import { recoveryNamedBy } from './recovery.ts';
+import { looksLikeAnswer } from './responses.ts';
+import { wordsIn } from './words.ts';
 
 /** A class that calls `pRetry()` or `this.policy.execute()` is worth reading. This can add a report. */
 export const looksLikeRetrying = (name: string): boolean => /retr[iy]|backoff|attempt|policy/i.test(name);

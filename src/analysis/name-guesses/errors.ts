@@ -1,5 +1,5 @@
 /* Guesses which error a test asks for, from the name of a function, a field, a class or a code. */
-import { exceptionNamedBy, type Category } from '../../taxonomy/index.js';
+import { exceptionNamedBy, type Category } from '../../taxonomy/index.ts';
 
 /**
  * A test that is never true, such as `error.isFenced()`, was meant for a Kafka error. This can add a report

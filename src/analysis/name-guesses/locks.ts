@@ -1,5 +1,5 @@
 /* Guesses whether a call waits for a lock, in the process or in a database. */
-import { wordsIn } from './words.js';
+import { wordsIn } from './words.ts';
 
 /** Tells the text of an SQL query from a method's name. */
 const isQuery = (nameOrQuery: string): boolean => /\s/.test(nameOrQuery);

@@ -1,5 +1,5 @@
 /* Guesses whether a call only records an error. */
-import { LOGGERS, MONITORING_WORDS, RECOVERING_VERBS, wordsIn } from './words.js';
+import { LOGGERS, MONITORING_WORDS, RECOVERING_VERBS, wordsIn } from './words.ts';
 
 const LOG_LEVELS = /^(?:log|warn|warning|info|debug|trace|verbose|silly|notice|child)$/;
 const LOG_FUNCTIONS = /^(?:log|logger|debug|warn|info|trace|print)$/;

@@ -1,5 +1,5 @@
 /* Guesses how a function makes records, and so whether a second attempt sends the same ones. */
-import { wordsIn } from './words.js';
+import { wordsIn } from './words.ts';
 
 /** `toDeadLetter(record)` makes a record for another topic. This can change the rule of a report. */
 export const looksLikeDeadLetter = (name: string): boolean =>

@@ -1,5 +1,5 @@
 /* Guesses which values are streams. */
-import { wordsIn } from './words.js';
+import { wordsIn } from './words.ts';
 
 /**
  * `orderStream` and the result of `openReader()` are streams, whose `forEach` awaits its callback. This can

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { MAX_INDEXED_FILES } from '../coverage-limits.js';
-import { entriesIn } from './file-system.js';
-import { isIgnored, listsAbove, listsFor, type IgnoreList } from './ignore-lists.js';
-import { hasTestName, isTestFolder } from './test-files.js';
+import { MAX_INDEXED_FILES } from '../coverage-limits.ts';
+import { entriesIn } from './file-system.ts';
+import { isIgnored, listsAbove, listsFor, type IgnoreList } from './ignore-lists.ts';
+import { hasTestName, isTestFolder } from './test-files.ts';
 
 type Filter = (path: string, isFolder: boolean) => boolean;
 

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
-import { mentionsKafka } from '../name-guesses/kafka.js';
-import { CLIENT_PACKAGES } from '../../clients/packages.js';
-import { foldersUpTo } from './file-system.js';
-import { dependenciesIn, hasRunTimeDependencies } from './resolution/manifest.js';
+import { mentionsKafka } from '../name-guesses/kafka.ts';
+import { CLIENT_PACKAGES } from '../../clients/packages.ts';
+import { foldersUpTo } from './file-system.ts';
+import { dependenciesIn, hasRunTimeDependencies } from './resolution/manifest.ts';
 
 /** The clients in the nearest manifest that names any. */
 function declaredClients(file: string, root: string): readonly string[] {

@@ -1,7 +1,7 @@
 /* Reads the heritage of a text's classes from its tokens. */
-import { spellingOf } from './spelling.js';
-import { copyOf } from './scan.js';
-import { tokensOf } from './tokens.js';
+import { spellingOf } from './spelling.ts';
+import { copyOf } from './scan.ts';
+import { tokensOf } from './tokens.ts';
 
 export interface DerivedClass {
   readonly name: string;

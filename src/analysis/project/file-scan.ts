@@ -2,15 +2,15 @@
  * What is known of each file without parsing it. A scan outlives its snapshot, so saving one file does not
  * make an editor read all others again.
  */
-import type { ClientId } from '../../clients/index.js';
-import { MAX_SCANNED_BYTES } from '../coverage-limits.js';
-import { installedPackageOf } from './installed/installed-paths.js';
-import { spellingOf, type Spelling } from './spelling.js';
-import { derivedClassesIn, type DerivedClass } from './derived-classes.js';
-import { perSnapshot } from './snapshot.js';
-import { readSource, versionOf } from './file-system.js';
-import { importsIn, type ScannedImports } from './import-scan.js';
-import { runnerIn } from './installed/installed-runner.js';
+import type { ClientId } from '../../clients/index.ts';
+import { MAX_SCANNED_BYTES } from '../coverage-limits.ts';
+import { installedPackageOf } from './installed/installed-paths.ts';
+import { spellingOf, type Spelling } from './spelling.ts';
+import { derivedClassesIn, type DerivedClass } from './derived-classes.ts';
+import { perSnapshot } from './snapshot.ts';
+import { readSource, versionOf } from './file-system.ts';
+import { importsIn, type ScannedImports } from './import-scan.ts';
+import { runnerIn } from './installed/installed-runner.ts';
 import {
   withoutCommentLines,
   declaredExportsIn,
@@ -18,7 +18,7 @@ import {
   exportedTypesIn,
   compiledExportsIn,
   withoutEvidentComments,
-} from './scan.js';
+} from './scan.ts';
 
 const MAX_KEPT_SCANS = 50_000;
 

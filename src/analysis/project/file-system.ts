@@ -4,8 +4,8 @@
  */
 import { lstatSync, readdirSync, readFileSync, realpathSync, type Stats } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
-import { MAX_FILE_BYTES } from '../coverage-limits.js';
-import { observed, perSnapshot } from './snapshot.js';
+import { MAX_FILE_BYTES } from '../coverage-limits.ts';
+import { observed, perSnapshot } from './snapshot.ts';
 
 /**
  * The coarsest step of a file system's clock (FAT). Within it, a second write may leave a file's times as

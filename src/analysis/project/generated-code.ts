@@ -2,8 +2,8 @@
  * Recognises the output of build tools. A mistake cannot be corrected there, and analysing an inlined client
  * takes minutes.
  */
-import { MAX_SOURCE_BYTES } from '../coverage-limits.js';
-import { mayHaveUntracedBegin, mentionsProducer } from '../name-guesses/kafka.js';
+import { MAX_SOURCE_BYTES } from '../coverage-limits.ts';
+import { mayHaveUntracedBegin, mentionsProducer } from '../name-guesses/kafka.ts';
 
 /** The lines that bundlers write, each after a part of it that is quick to search for. */
 const BUNDLER_MARKS = Object.entries({

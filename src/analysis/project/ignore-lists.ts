@@ -1,10 +1,10 @@
 /* Applies .gitignore files without asking git. */
 import { join } from 'node:path';
 import type { Ignore } from 'ignore';
-import { relativePath } from '../../support/relative-path.js';
-import { perSnapshot } from './snapshot.js';
-import { foldersUpTo, entriesIn, readSource } from './file-system.js';
-import { loadLibrary } from './load-library.js';
+import { relativePath } from '../../support/relative-path.ts';
+import { perSnapshot } from './snapshot.ts';
+import { foldersUpTo, entriesIn, readSource } from './file-system.ts';
+import { loadLibrary } from './load-library.ts';
 
 /** Patterns in the syntax of .gitignore, and the folder that they are relative to. */
 export interface IgnoreList {

@@ -1,6 +1,6 @@
 /* Reads the imports and re-exports of a source text from its tokens. */
-import { copyOf, hasTypeTag } from './scan.js';
-import { tokensOf, type Token } from './tokens.js';
+import { copyOf, hasTypeTag } from './scan.ts';
+import { tokensOf, type Token } from './tokens.ts';
 
 /** An import or a re-export. `names` are the exports that it takes; undefined if it may take any. */
 export interface ScannedImport {

@@ -3,17 +3,17 @@ import { createRequire } from 'node:module';
 import { join, sep } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
 import { parse } from 'acorn';
-import { oncePer } from '../../support/memoize.js';
-import { MAX_FILE_BYTES } from '../coverage-limits.js';
-import type { IrModule } from '../ir/instructions.js';
-import { lowerModule } from '../ir/lower.js';
-import { withinStack } from '../../support/syntax/within-stack.js';
-import { restoreSourceSyntax } from './installed/build-output/restore.js';
-import { readSource, versionOf } from './file-system.js';
-import { generatedKindOf } from './generated-code.js';
-import { installedPackageOf } from './installed/installed-paths.js';
-import { obstacleIn } from './installed/installed-wrappers.js';
-import { loadOwnParser, withoutSourcePhase } from './typescript-parser.js';
+import { oncePer } from '../../support/memoize.ts';
+import { MAX_FILE_BYTES } from '../coverage-limits.ts';
+import type { IrModule } from '../ir/instructions.ts';
+import { lowerModule } from '../ir/lower.ts';
+import { withinStack } from '../../support/syntax/within-stack.ts';
+import { restoreSourceSyntax } from './installed/build-output/restore.ts';
+import { readSource, versionOf } from './file-system.ts';
+import { generatedKindOf } from './generated-code.ts';
+import { installedPackageOf } from './installed/installed-paths.ts';
+import { obstacleIn } from './installed/installed-wrappers.ts';
+import { loadOwnParser, withoutSourcePhase } from './typescript-parser.ts';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {

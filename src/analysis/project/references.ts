@@ -2,11 +2,11 @@
  * Finds where a value is defined and where it is used, whatever the path. It follows variables, properties,
  * function results and exports, and gives up on anything else, such as an argument of a call.
  */
-import { oncePer } from '../../support/memoize.js';
-import type { Instruction, IrFunction, IrModule, Operand, Terminator, Variable } from '../ir/instructions.js';
-import { operandsOf } from '../ir/liveness.js';
-import { allInstructionsOf } from '../ir/uses.js';
-import type { ProjectModules } from './project.js';
+import { oncePer } from '../../support/memoize.ts';
+import type { Instruction, IrFunction, IrModule, Operand, Terminator, Variable } from '../ir/instructions.ts';
+import { operandsOf } from '../ir/liveness.ts';
+import { allInstructionsOf } from '../ir/uses.ts';
+import type { ProjectModules } from './project.ts';
 
 /** An instruction, linked to those that compute its operands and those that use its result. */
 export interface Node {
@@ -125,15 +125,19 @@ export class References {
   /** The use at which `escapes` last gave up. */
   lastEscape: Node | undefined;
 
+  private readonly project: ProjectModules;
+  private readonly crossesFiles: boolean;
+  private readonly ignoresUnusedExports: boolean;
+
   /**
    * @param crossesFiles - If false, an imported value is unknown and an exported one escapes.
    * @param ignoresUnusedExports - If true, an export that no file of the workspace uses does not escape.
    */
-  constructor(
-    private readonly project: ProjectModules,
-    private readonly crossesFiles: boolean,
-    private readonly ignoresUnusedExports = false,
-  ) {}
+  constructor(project: ProjectModules, crossesFiles: boolean, ignoresUnusedExports = false) {
+    this.project = project;
+    this.crossesFiles = crossesFiles;
+    this.ignoresUnusedExports = ignoresUnusedExports;
+  }
 
   #fileOf(specifier: string, { file }: IrModule): string | undefined {
     const target = this.project.resolve(specifier, file);

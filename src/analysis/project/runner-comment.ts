@@ -1,5 +1,5 @@
 /* Recognises a module that `kafka-transactions runner` has printed, by the comment at its head. */
-import type { ClientId } from '../../clients/index.js';
+import type { ClientId } from '../../clients/index.ts';
 
 /** How the comment's first line names each client. */
 const CLIENT_NAMES = [

@@ -1,7 +1,7 @@
 /* Reads what it can from a source text without parsing it. The results only decide what is worth parsing. */
-import { reachableFrom } from '../../support/work-list.js';
-import { mayWatchJobs } from './job-queues.js';
-import { tokensOf } from './tokens.js';
+import { reachableFrom } from '../../support/work-list.ts';
+import { mayWatchJobs } from './job-queues.ts';
+import { tokensOf } from './tokens.ts';
 
 /**
  * Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is

@@ -5,7 +5,7 @@
  * that check is reused for a short time, or the cost of linting all files would be quadratic in their number.
  */
 
-import { cachedIn, onceByKey } from '../../support/memoize.js';
+import { cachedIn, onceByKey } from '../../support/memoize.ts';
 
 /**
  * More observations than this discard the snapshot, so that a long-lived process does not collect every

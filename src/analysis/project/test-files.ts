@@ -3,9 +3,9 @@
  * NestJS.
  */
 import { basename, dirname, relative, sep } from 'node:path';
-import { withoutAllComments } from './scan.js';
-import { isInside } from './file-system.js';
-import { projectRootOf } from './resolution/project-root.js';
+import { withoutAllComments } from './scan.ts';
+import { isInside } from './file-system.ts';
+import { projectRootOf } from './resolution/project-root.ts';
 
 const TEST_NAME = /(?:(?:^|[._-])(?:test|spec)|\.(?:tests|e2e|cy))\.[cm]?[jt]sx?$/;
 const TEST_FOLDER = /^(?:tests?|spec|e2e|__(?:tests?|mocks|fixtures)__)$/;

@@ -2,7 +2,7 @@
  * Nests the tokens of a text by their brackets, and splits them into statements. This is much faster than
  * parsing.
  */
-import { tokensOf } from './tokens.js';
+import { tokensOf } from './tokens.ts';
 
 /** A token. An opening bracket has what it encloses, without the closing one. */
 export interface TokenTree {

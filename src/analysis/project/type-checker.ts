@@ -1,5 +1,5 @@
 /* Asks the type checker whether a value has a client's type. */
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../support/syntax/estree.ts';
 import type * as ts from 'typescript';
 import {
   ALL_MEMBERS,
@@ -7,12 +7,12 @@ import {
   resolveTypeName,
   typeOf,
   type ClientModule,
-} from '../../clients/index.js';
-import type { TypeExpression } from '../ir/type-expression.js';
-import { oncePer } from '../../support/memoize.js';
-import { ConfigurationError } from '../../configuration-error.js';
-import { SETTINGS_KEY } from '../../settings.js';
-import { memberName, staticName } from '../../support/syntax/static-name.js';
+} from '../../clients/index.ts';
+import type { TypeExpression } from '../ir/type-expression.ts';
+import { oncePer } from '../../support/memoize.ts';
+import { ConfigurationError } from '../../configuration-error.ts';
+import { SETTINGS_KEY } from '../../settings.ts';
+import { memberName, staticName } from '../../support/syntax/static-name.ts';
 
 /** What typescript-eslint's parser provides when type information is switched on. */
 interface TypeServices {

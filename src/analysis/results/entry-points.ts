@@ -1,10 +1,10 @@
 /* Describes the entry points of a run in terms of the linted file's nodes. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { rowsIn } from '../domain/variants.js';
-import type { IrFunction } from '../ir/instructions.js';
-import { nodeOf, type Nodes } from './findings/findings.js';
-import type { EntryPoint, ErrorOutcome } from '../result.js';
-import type { Run } from './runs/run-checks.js';
+import { rowsIn } from '../domain/variants.ts';
+import type { IrFunction } from '../ir/instructions.ts';
+import { nodeOf, type Nodes } from './findings/findings.ts';
+import type { EntryPoint, ErrorOutcome } from '../result.ts';
+import type { Run } from './runs/run-checks.ts';
 
 /** For each entry point, the distinct ways in which the errors of its operations end. */
 function outcomesOf({ fates }: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[]> {

@@ -1,5 +1,5 @@
-import type { Location } from '../ir/instructions.js';
-import type { FileLine } from '../explanation.js';
+import type { Location } from '../ir/instructions.ts';
+import type { FileLine } from '../explanation.ts';
 
 /** Identifies a line of the project in the runs of all files. The path is a real one. */
 export const lineKeyOf = ({ file, line }: FileLine): string => `${file}:${line}`;

@@ -5,19 +5,19 @@ import {
   MAX_LOADED_FILES,
   MAX_ROWS,
   MAX_STATES,
-} from '../coverage-limits.js';
-import { userSite } from '../checks/queries/report-sites.js';
-import { isOfTransaction } from '../domain/errors.js';
-import { encloses, entrySiteOf, type Site } from '../domain/sites.js';
-import type { Gap } from '../engine/limits/coverage.js';
-import { gapsAt } from '../engine/limits/gaps.js';
-import type { Location } from '../ir/instructions.js';
-import { namesBegin } from '../selection/relevance.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { nodeOf, remoteLocationOf, type Nodes } from './findings/findings.js';
-import { unsearchedEntries } from './footprint.js';
-import type { ReachedLimit } from '../result.js';
-import type { Run } from './runs/run-checks.js';
+} from '../coverage-limits.ts';
+import { userSite } from '../checks/queries/report-sites.ts';
+import { isOfTransaction } from '../domain/errors.ts';
+import { encloses, entrySiteOf, type Site } from '../domain/sites.ts';
+import type { Gap } from '../engine/limits/coverage.ts';
+import { gapsAt } from '../engine/limits/gaps.ts';
+import type { Location } from '../ir/instructions.ts';
+import { namesBegin } from '../selection/relevance.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { nodeOf, remoteLocationOf, type Nodes } from './findings/findings.ts';
+import { unsearchedEntries } from './footprint.ts';
+import type { ReachedLimit } from '../result.ts';
+import type { Run } from './runs/run-checks.ts';
 
 const MAXIMA = {
   states: MAX_STATES,

@@ -1,16 +1,16 @@
 /* Hashes the files on which the findings of other files can depend. */
 import { readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { CLIENT_PACKAGES } from '../../clients/packages.js';
-import { relativePath } from '../../support/relative-path.js';
-import { refresh } from '../project/snapshot.js';
-import { foldersUpTo, readSource, realPathOf, versionOf } from '../project/file-system.js';
-import { installedPackageOf } from '../project/installed/installed-paths.js';
-import { fieldsOf } from '../project/resolution/config-file.js';
-import { manifestIn, packageFolderOf } from '../project/resolution/manifest.js';
-import { installedFolderOf } from '../project/resolution/packages.js';
-import { declaredRange, projectRootOf } from '../project/resolution/project-root.js';
-import { filesUsedBy, inputFilesOf } from './inputs.js';
+import { CLIENT_PACKAGES } from '../../clients/packages.ts';
+import { relativePath } from '../../support/relative-path.ts';
+import { refresh } from '../project/snapshot.ts';
+import { foldersUpTo, readSource, realPathOf, versionOf } from '../project/file-system.ts';
+import { installedPackageOf } from '../project/installed/installed-paths.ts';
+import { fieldsOf } from '../project/resolution/config-file.ts';
+import { manifestIn, packageFolderOf } from '../project/resolution/manifest.ts';
+import { installedFolderOf } from '../project/resolution/packages.ts';
+import { declaredRange, projectRootOf } from '../project/resolution/project-root.ts';
+import { filesUsedBy, inputFilesOf } from './inputs.ts';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 

@@ -13,10 +13,10 @@ import {
   type Operand,
   type Terminator,
   type Variable,
-} from '../ir/instructions.js';
-import { oncePer } from '../../support/memoize.js';
-import { operandsOf } from '../ir/liveness.js';
-import { allInstructionsOf } from '../ir/uses.js';
+} from '../ir/instructions.ts';
+import { oncePer } from '../../support/memoize.ts';
+import { operandsOf } from '../ir/liveness.ts';
+import { allInstructionsOf } from '../ir/uses.ts';
 
 export type FlowCode = Instruction | Terminator;
 
@@ -65,7 +65,11 @@ export class Flow {
   readonly #readers = new Map<Place, IrFunction[]>();
   readonly #worklist = new Set<IrFunction>();
 
-  constructor(protected readonly module: IrModule) {}
+  protected readonly module: IrModule;
+
+  constructor(module: IrModule) {
+    this.module = module;
+  }
 
   /** The facts of a place. The current function is visited again if they change. */
   at(place: Place | undefined): number {

@@ -1,18 +1,18 @@
 /* The files whose change can change the findings of others. */
-import { scanFile } from '../project/file-scan.js';
-import { readSource } from '../project/file-system.js';
-import { allImportersOf, errorHandlerFilesNear, loadersNear } from '../project/package-index.js';
-import { isQueuePackage } from '../project/job-queues.js';
-import { isEmitterPackage } from '../project/scan.js';
-import { barrelsBehind, importedFiles } from '../project/source-files.js';
-import { reachability, reachableFrom } from '../../support/work-list.js';
+import { scanFile } from '../project/file-scan.ts';
+import { readSource } from '../project/file-system.ts';
+import { allImportersOf, errorHandlerFilesNear, loadersNear } from '../project/package-index.ts';
+import { isQueuePackage } from '../project/job-queues.ts';
+import { isEmitterPackage } from '../project/scan.ts';
+import { barrelsBehind, importedFiles } from '../project/source-files.ts';
+import { reachability, reachableFrom } from '../../support/work-list.ts';
 import {
   dependenciesOf,
   reachesTransactionFile,
   reachesExposure,
   reachesKafka,
-} from './transaction-files.js';
-import { surroundingsOf } from './injection/surroundings.js';
+} from './transaction-files.ts';
+import { surroundingsOf } from './injection/surroundings.ts';
 
 /**
  * The files that the analysis may load because a file imports them, including index files that only

@@ -2,15 +2,15 @@
  * Decides whether a send, commit or abort may belong to a transaction that another file has begun, by tracing
  * where its receiver (the `tx` in `tx.send()`) comes from.
  */
-import type { Import, IrModule } from '../ir/instructions.js';
-import type { TypeExpression } from '../ir/type-expression.js';
-import { instructionsOf } from '../ir/uses.js';
-import { exportersOfImport } from '../project/source-files.js';
-import { exposesTransaction } from './injection/exposure.js';
-import { Flow, keyName, methodNameOf, STORING_METHODS } from './flow.js';
-import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
-import type { ProjectScope, Subject } from './scope.js';
-import { importOf, typePartsOf } from './types/transaction-types.js';
+import type { Import, IrModule } from '../ir/instructions.ts';
+import type { TypeExpression } from '../ir/type-expression.ts';
+import { instructionsOf } from '../ir/uses.ts';
+import { exportersOfImport } from '../project/source-files.ts';
+import { exposesTransaction } from './injection/exposure.ts';
+import { Flow, keyName, methodNameOf, STORING_METHODS } from './flow.ts';
+import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.ts';
+import type { ProjectScope, Subject } from './scope.ts';
+import { importOf, typePartsOf } from './types/transaction-types.ts';
 
 const OPERATIONS: ReadonlySet<string | undefined> = new Set([...SEND_METHODS, ...TRANSACTION_METHODS]);
 

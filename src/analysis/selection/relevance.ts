@@ -3,13 +3,13 @@
  * name of another such function. This only decides what is worth executing; the engine decides what each name
  * really refers to.
  */
-import { mentionsProducer } from '../name-guesses/kafka.js';
-import { oncePer } from '../../support/memoize.js';
-import { ALL_MEMBERS } from '../../clients/index.js';
-import type { IrFunction, IrModule } from '../ir/instructions.js';
-import { instructionsOf } from '../ir/uses.js';
-import type { Operation } from '../../taxonomy/index.js';
-import { reachableFrom } from '../../support/work-list.js';
+import { mentionsProducer } from '../name-guesses/kafka.ts';
+import { oncePer } from '../../support/memoize.ts';
+import { ALL_MEMBERS } from '../../clients/index.ts';
+import type { IrFunction, IrModule } from '../ir/instructions.ts';
+import { instructionsOf } from '../ir/uses.ts';
+import type { Operation } from '../../taxonomy/index.ts';
+import { reachableFrom } from '../../support/work-list.ts';
 
 /** Many other APIs have a `transaction`, so only a call without arguments, `transaction()`, counts. */
 const usedNameOf = (method: string): string => (method === 'transaction' ? 'transaction()' : method);

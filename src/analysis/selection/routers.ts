@@ -2,15 +2,15 @@
  * Finds the routers that cannot affect a route in another file. Without this, the search for a route's error
  * handlers would execute all routers of a large package again for each linted file.
  */
-import { lazy, oncePer } from '../../support/memoize.js';
-import { reachableFrom } from '../../support/work-list.js';
-import { MAX_EXECUTED_ROUTERS } from '../coverage-limits.js';
-import { perSnapshot } from '../project/snapshot.js';
-import { readSource } from '../project/file-system.js';
-import { importersOf, sourcesNear } from '../project/package-index.js';
-import { hasComputedImport } from '../project/scan.js';
-import { CREATES_CLIENT, isIndex } from './names/distance.js';
-import { dependenciesOf } from './transaction-files.js';
+import { lazy, oncePer } from '../../support/memoize.ts';
+import { reachableFrom } from '../../support/work-list.ts';
+import { MAX_EXECUTED_ROUTERS } from '../coverage-limits.ts';
+import { perSnapshot } from '../project/snapshot.ts';
+import { readSource } from '../project/file-system.ts';
+import { importersOf, sourcesNear } from '../project/package-index.ts';
+import { hasComputedImport } from '../project/scan.ts';
+import { CREATES_CLIENT, isIndex } from './names/distance.ts';
+import { dependenciesOf } from './transaction-files.ts';
 
 const APPLICATION = /\bexpress\(\)|\bnew Koa\b/;
 /** Express's `(error, request, response, next)`, or Koa's `await next()`. */

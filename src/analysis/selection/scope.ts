@@ -1,8 +1,8 @@
-import { oncePer } from '../../support/memoize.js';
-import type { IrModule } from '../ir/instructions.js';
-import { perProject } from '../project/snapshot.js';
-import type { Parser } from '../project/parse.js';
-import type { Settings } from '../../settings.js';
+import { oncePer } from '../../support/memoize.ts';
+import type { IrModule } from '../ir/instructions.ts';
+import { perProject } from '../project/snapshot.ts';
+import type { Parser } from '../project/parse.ts';
+import type { Settings } from '../../settings.ts';
 
 /** Everything besides the files' contents that the results for a file depend on. */
 export interface AnalysisScope {

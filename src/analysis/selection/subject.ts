@@ -1,8 +1,8 @@
-import { lazy } from '../../support/memoize.js';
-import { lowerModule, type ModuleSource } from '../ir/lower.js';
-import { loadModule } from '../project/parse.js';
-import { withinStack } from '../../support/syntax/within-stack.js';
-import type { AnalysisScope, Subject } from './scope.js';
+import { lazy } from '../../support/memoize.ts';
+import { lowerModule, type ModuleSource } from '../ir/lower.ts';
+import { loadModule } from '../project/parse.ts';
+import { withinStack } from '../../support/syntax/within-stack.ts';
+import type { AnalysisScope, Subject } from './scope.ts';
 
 /**
  * Creates a `Subject` (the linted file) that is lowered to the IR on first use. Without `ast`, the text must

@@ -1,16 +1,16 @@
 /* Tells which limit, if any, keeps the selection from connecting a file with a publisher's function. */
-import { lazy } from '../../support/memoize.js';
-import { reachableFrom } from '../../support/work-list.js';
-import { scanFile } from '../project/file-scan.js';
-import { importersOf } from '../project/package-index.js';
-import { exportersFor } from '../project/source-files.js';
-import { unchosenImplementationsIn } from './injection/implementations.js';
-import { partlySearchedImportersOf } from './injection/search-limit.js';
-import { withImporters } from './injection/surroundings.js';
-import { hasSpread, Spread } from './names/spreading-names.js';
-import { reachOf } from './reach.js';
-import type { ProjectScope } from './scope.js';
-import { dependenciesOf, reachesTransactionFile } from './transaction-files.js';
+import { lazy } from '../../support/memoize.ts';
+import { reachableFrom } from '../../support/work-list.ts';
+import { scanFile } from '../project/file-scan.ts';
+import { importersOf } from '../project/package-index.ts';
+import { exportersFor } from '../project/source-files.ts';
+import { unchosenImplementationsIn } from './injection/implementations.ts';
+import { partlySearchedImportersOf } from './injection/search-limit.ts';
+import { withImporters } from './injection/surroundings.ts';
+import { hasSpread, Spread } from './names/spreading-names.ts';
+import { reachOf } from './reach.ts';
+import type { ProjectScope } from './scope.ts';
+import { dependenciesOf, reachesTransactionFile } from './transaction-files.ts';
 
 export type TracingLimit =
   /** The file imports the publisher through more files than the name of its method spreads. */

@@ -2,13 +2,13 @@
  * The first step of the selection: the files that begin or end a Kafka transaction, and whether a file
  * depends on one.
  */
-import { perProject, perSnapshot } from '../project/snapshot.js';
-import { allImportersOf, filesMentioningNear } from '../project/package-index.js';
-import { readSource } from '../project/file-system.js';
-import { scanFile } from '../project/file-scan.js';
-import { importsClient, namesClient, exportersFor } from '../project/source-files.js';
-import { reachability } from '../../support/work-list.js';
-import { implementationsIn } from './injection/implementations.js';
+import { perProject, perSnapshot } from '../project/snapshot.ts';
+import { allImportersOf, filesMentioningNear } from '../project/package-index.ts';
+import { readSource } from '../project/file-system.ts';
+import { scanFile } from '../project/file-scan.ts';
+import { importsClient, namesClient, exportersFor } from '../project/source-files.ts';
+import { reachability } from '../../support/work-list.ts';
+import { implementationsIn } from './injection/implementations.ts';
 
 /** The files that a file imports, and the files that implement its exported interfaces. */
 export const dependenciesOf = perProject((file, root): readonly string[] => [

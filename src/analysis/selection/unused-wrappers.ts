@@ -3,18 +3,18 @@
  * not be parsed.
  */
 import { dirname } from 'node:path';
-import { reachableFrom } from '../../support/work-list.js';
-import { perProject } from '../project/snapshot.js';
-import { scanFile } from '../project/file-scan.js';
-import { readSource } from '../project/file-system.js';
-import { packageFolderOf } from '../project/resolution/manifest.js';
-import { sourcesWithWrappers } from '../project/package-index.js';
-import { isOwnPath } from '../project/resolution/packages.js';
-import { mentions, withoutCommentLines } from '../project/scan.js';
-import { importedFiles, exportersFor } from '../project/source-files.js';
-import { isDeclaration } from '../project/resolution/source-paths.js';
-import { transactingNamesIn } from '../project/installed/wrapper-outline.js';
-import { mayExpose } from './transaction-files.js';
+import { reachableFrom } from '../../support/work-list.ts';
+import { perProject } from '../project/snapshot.ts';
+import { scanFile } from '../project/file-scan.ts';
+import { readSource } from '../project/file-system.ts';
+import { packageFolderOf } from '../project/resolution/manifest.ts';
+import { sourcesWithWrappers } from '../project/package-index.ts';
+import { isOwnPath } from '../project/resolution/packages.ts';
+import { mentions, withoutCommentLines } from '../project/scan.ts';
+import { importedFiles, exportersFor } from '../project/source-files.ts';
+import { isDeclaration } from '../project/resolution/source-paths.ts';
+import { transactingNamesIn } from '../project/installed/wrapper-outline.ts';
+import { mayExpose } from './transaction-files.ts';
 
 /** A wrapper's class may call the methods of a subclass inside a transaction. */
 const mayExtendWrapper = (file: string, root: string): boolean =>

@@ -2,12 +2,12 @@
 import { accessSync, constants, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, resolve, sep } from 'node:path';
 import murmurHash from 'imurmurhash';
-import { foldersUpTo, isInside } from '../../analysis/project/file-system.js';
-import { relativePath } from '../../support/relative-path.js';
-import { statOf, workingRootOf } from '../paths.js';
-import { reasonOf, UsageError } from '../usage-error.js';
-import { replaceFile } from './replace-file.js';
-import { isOwnId, nameInId, type RuleIds } from '../rule-ids.js';
+import { foldersUpTo, isInside } from '../../analysis/project/file-system.ts';
+import { relativePath } from '../../support/relative-path.ts';
+import { statOf, workingRootOf } from '../paths.ts';
+import { reasonOf, UsageError } from '../usage-error.ts';
+import { replaceFile } from './replace-file.ts';
+import { isOwnId, nameInId, type RuleIds } from '../rule-ids.ts';
 
 const DEFAULT_LOCATION = 'eslint-suppressions.json';
 

@@ -12,9 +12,9 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { counted } from '../terminal/counted.js';
-import { isInside } from '../../analysis/project/file-system.js';
-import { quoted } from '../invocation.js';
+import { counted } from '../terminal/counted.ts';
+import { isInside } from '../../analysis/project/file-system.ts';
+import { quoted } from '../invocation.ts';
 import {
   allowedIn,
   withCounts,
@@ -22,12 +22,12 @@ import {
   type BaselineFile,
   type Entries,
   type NewCount,
-} from './baseline-file.js';
-import type { CheckRun } from './check-files.js';
-import { lintWithRecordedRules } from './recorded-errors.js';
-import type { CheckResult, Note, Report } from './result.js';
-import type { Severities } from './severities.js';
-import { DEFAULT_RULE_IDS, idOfRule } from '../rule-ids.js';
+} from './baseline-file.ts';
+import type { CheckRun } from './check-files.ts';
+import { lintWithRecordedRules } from './recorded-errors.ts';
+import type { CheckResult, Note, Report } from './result.ts';
+import type { Severities } from './severities.ts';
+import { DEFAULT_RULE_IDS, idOfRule } from '../rule-ids.ts';
 
 export interface CountChange extends NewCount {
   readonly rule: string;

@@ -1,10 +1,10 @@
 /* Finds what the syntax of an ESLint configuration says about this plugin. */
 import manifest from '../../../package.json' with { type: 'json' };
-import { NAMESPACE } from '../../presets.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import type { ConfigNode } from './config-syntax.js';
+import { NAMESPACE } from '../../presets.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import type { ConfigNode } from './config-syntax.ts';
 
 export interface PresetUse {
   readonly at: ConfigNode;

@@ -1,9 +1,9 @@
 /* Reads from the syntax of a flat ESLint configuration to which files each part of it applies. */
 import { minimatch } from 'minimatch';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { staticName } from '../../support/syntax/static-name.js';
-import type { ConfigContents } from './config-contents.js';
-import type { ConfigNode } from './config-syntax.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { staticName } from '../../support/syntax/static-name.ts';
+import type { ConfigContents } from './config-contents.ts';
+import type { ConfigNode } from './config-syntax.ts';
 
 function globsIn(node: TSESTree.Node): string[] | undefined {
   if (node.type !== T.ArrayExpression) return undefined;

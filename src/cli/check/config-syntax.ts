@@ -1,11 +1,11 @@
 /* Parses an ESLint configuration of any format into one kind of syntax tree, without executing it. */
 import { extname } from 'node:path';
-import { readConfig } from '../../analysis/project/resolution/config-file.js';
-import { readSource } from '../../analysis/project/file-system.js';
-import { parseJavaScript } from '../../analysis/project/parse.js';
-import { typescriptParser } from '../../analysis/project/typescript-parser.js';
-import type { TSESTree } from '../../support/syntax/estree.js';
-import { isNode } from '../../support/syntax/walk.js';
+import { readConfig } from '../../analysis/project/resolution/config-file.ts';
+import { readSource } from '../../analysis/project/file-system.ts';
+import { parseJavaScript } from '../../analysis/project/parse.ts';
+import { typescriptParser } from '../../analysis/project/typescript-parser.ts';
+import type { TSESTree } from '../../support/syntax/estree.ts';
+import { isNode } from '../../support/syntax/walk.ts';
 
 export interface ConfigNode<Node extends TSESTree.Node = TSESTree.Node> {
   readonly node: Node;

@@ -1,5 +1,5 @@
 /* What `check` says once for all reports that tell a consumer to exit. The consumer recipes have the code. */
-import type { ClientId } from '../../clients/index.js';
+import type { ClientId } from '../../clients/index.ts';
 
 export const HOW_TO_RESTART = 'A consumer that exits after an error needs two more things:';
 

@@ -1,10 +1,10 @@
-import { isUnidentified } from '../../clients/derived-facts.js';
-import { clientNameIn } from '../../analysis/results/findings/client-name.js';
-import { locationKey } from '../../analysis/results/line-key.js';
-import type { Analysis, ErrorSource } from '../../analysis/result.js';
-import { profileOf, type ClientId } from '../../clients/index.js';
-import type { Operation } from '../../taxonomy/index.js';
-import type { FileCoverage } from './result.js';
+import { isUnidentified } from '../../clients/derived-facts.ts';
+import { clientNameIn } from '../../analysis/results/findings/client-name.ts';
+import { locationKey } from '../../analysis/results/line-key.ts';
+import type { Analysis, ErrorSource } from '../../analysis/result.ts';
+import { profileOf, type ClientId } from '../../clients/index.ts';
+import type { Operation } from '../../taxonomy/index.ts';
+import type { FileCoverage } from './result.ts';
 
 export const UNKNOWN_CLIENT_ID = 'unknown';
 

@@ -1,12 +1,12 @@
 /* `--dependents`: finds the files whose reports may change when the selected files do. */
 import { resolve } from 'node:path';
-import { dependentTests } from '../../analysis/index.js';
-import { realPathOf } from '../../analysis/project/file-system.js';
-import type { Configuration } from '../configuration.js';
-import { findFiles } from '../find-files.js';
-import { listedByGit } from '../git-files.js';
-import type { Selection } from '../selected-files.js';
-import { contextOf, readSourceFile, reasonNotToParse, type SourceFile } from '../source-file.js';
+import { dependentTests } from '../../analysis/index.ts';
+import { realPathOf } from '../../analysis/project/file-system.ts';
+import type { Configuration } from '../configuration.ts';
+import { findFiles } from '../find-files.ts';
+import { listedByGit } from '../git-files.ts';
+import type { Selection } from '../selected-files.ts';
+import { contextOf, readSourceFile, reasonNotToParse, type SourceFile } from '../source-file.ts';
 
 /**
  * Returns a test for the files that git does not track, and that are thus no part of the next commit. If git

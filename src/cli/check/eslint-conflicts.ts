@@ -1,10 +1,10 @@
 /* Says where a run of `check` with a preset of its own would work against the project's ESLint. */
-import { quoted } from '../invocation.js';
-import type { CountChange } from './baseline.js';
-import type { CheckRun } from './check-files.js';
-import type { ESLintSetUp } from './eslint-set-up.js';
-import type { Note } from './result.js';
-import { isOn } from './severities.js';
+import { quoted } from '../invocation.ts';
+import type { CountChange } from './baseline.ts';
+import type { CheckRun } from './check-files.ts';
+import type { ESLintSetUp } from './eslint-set-up.ts';
+import type { Note } from './result.ts';
+import { isOn } from './severities.ts';
 
 interface CommandLine {
   readonly invocation: string;

@@ -4,18 +4,18 @@
  */
 import { dirname, join, resolve } from 'node:path';
 import manifest from '../../../package.json' with { type: 'json' };
-import { onceByKey } from '../../support/memoize.js';
-import { NAMESPACE } from '../../presets.js';
-import { foldersUpTo, namesInFolder } from '../../analysis/project/file-system.js';
-import { manifestIn } from '../../analysis/project/resolution/manifest.js';
-import { installedFolderOf } from '../../analysis/project/resolution/packages.js';
-import { relativePath } from '../../support/relative-path.js';
-import { repositoryOf, workingRootOf } from '../paths.js';
-import { loadLibrary } from '../../analysis/project/load-library.js';
-import { configContentsOf, type ConfigContents } from './config-contents.js';
-import { appliesTo } from './config-scopes.js';
-import { configNodesIn, type ConfigNode } from './config-syntax.js';
-import { severitiesOfPreset, type Severities } from './severities.js';
+import { onceByKey } from '../../support/memoize.ts';
+import { NAMESPACE } from '../../presets.ts';
+import { foldersUpTo, namesInFolder } from '../../analysis/project/file-system.ts';
+import { manifestIn } from '../../analysis/project/resolution/manifest.ts';
+import { installedFolderOf } from '../../analysis/project/resolution/packages.ts';
+import { relativePath } from '../../support/relative-path.ts';
+import { repositoryOf, workingRootOf } from '../paths.ts';
+import { loadLibrary } from '../../analysis/project/load-library.ts';
+import { configContentsOf, type ConfigContents } from './config-contents.ts';
+import { appliesTo } from './config-scopes.ts';
+import { configNodesIn, type ConfigNode } from './config-syntax.ts';
+import { severitiesOfPreset, type Severities } from './severities.ts';
 
 export interface ESLintSetUp {
   /** The configuration file, relative to the working directory. */

@@ -1,13 +1,13 @@
 /* `--fix`, `--diff` and `--unsafe-fixes`. */
-import plugin from '../../index.js';
-import { refresh } from '../../analysis/project/snapshot.js';
-import { lintSourceFile, type SourceFile } from '../source-file.js';
-import { reasonOf } from '../usage-error.js';
-import { allowedIn, type BaselineFile } from './baseline-file.js';
-import type { CheckOptions, CheckRun } from './check-files.js';
-import { replaceFile, withoutInterruption } from './replace-file.js';
-import { reportOf } from './reports.js';
-import { unsafeFixOf, type Note, type Report } from './result.js';
+import plugin from '../../index.ts';
+import { refresh } from '../../analysis/project/snapshot.ts';
+import { lintSourceFile, type SourceFile } from '../source-file.ts';
+import { reasonOf } from '../usage-error.ts';
+import { allowedIn, type BaselineFile } from './baseline-file.ts';
+import type { CheckOptions, CheckRun } from './check-files.ts';
+import { replaceFile, withoutInterruption } from './replace-file.ts';
+import { reportOf } from './reports.ts';
+import { unsafeFixOf, type Note, type Report } from './result.ts';
 
 export interface FileChange {
   readonly file: SourceFile;

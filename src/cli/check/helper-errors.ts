@@ -1,8 +1,8 @@
 /* The analysis takes an import that it cannot parse for unknown code. `check` names its syntax error. */
-import type { Footprint } from '../../analysis/result.js';
-import type { Configuration } from '../configuration.js';
-import { findFiles, isSourceFile } from '../find-files.js';
-import { parseSourceFile, readSourceFile } from '../source-file.js';
+import type { Footprint } from '../../analysis/result.ts';
+import type { Configuration } from '../configuration.ts';
+import { findFiles, isSourceFile } from '../find-files.ts';
+import { parseSourceFile, readSourceFile } from '../source-file.ts';
 
 /** One message for each file of the project that an analysis needed, and that does not parse. */
 export async function helperErrors(

@@ -3,17 +3,17 @@
  * `check` adds it.
  */
 import { dirname } from 'node:path';
-import { possibleClients } from '../../clients/derived-facts.js';
-import { valueFor } from '../../analysis/checks/finding-kind.js';
-import type { Finding, Footprint } from '../../analysis/result.js';
-import { profileOf, type ClientId } from '../../clients/index.js';
-import { clientsAt } from '../client-choice.js';
-import { RECIPE_CLIENTS, type RecipeClient, type RecipeName } from '../recipes.js';
-import type { SourceFile } from '../source-file.js';
-import { CLI_DESCRIPTORS } from '../kind-descriptors.js';
-import { servesConsumer } from '../../rules/messages/recovery-advice.js';
-import type { Remedy } from '../../rules/messages/remedies.js';
-import type { RecipePointer, Report } from './result.js';
+import { possibleClients } from '../../clients/derived-facts.ts';
+import { valueFor } from '../../analysis/checks/finding-kind.ts';
+import type { Finding, Footprint } from '../../analysis/result.ts';
+import { profileOf, type ClientId } from '../../clients/index.ts';
+import { clientsAt } from '../client-choice.ts';
+import { RECIPE_CLIENTS, type RecipeClient, type RecipeName } from '../recipes.ts';
+import type { SourceFile } from '../source-file.ts';
+import { CLI_DESCRIPTORS } from '../kind-descriptors.ts';
+import { servesConsumer } from '../../rules/messages/recovery-advice.ts';
+import type { Remedy } from '../../rules/messages/remedies.ts';
+import type { RecipePointer, Report } from './result.ts';
 
 const DESCRIPTIONS: Readonly<Record<RecipeName, string>> = {
   publisher: 'a publisher that queues its calls and replaces its producer',

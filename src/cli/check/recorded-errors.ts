@@ -3,12 +3,12 @@
  * recorded under one rule, and be reported under another by a run with other rules. This
  * lints a file again with the rules that were recorded.
  */
-import plugin from '../../index.js';
-import { lintSourceFile } from '../source-file.js';
-import type { CheckedFile } from './check-files.js';
-import type { Report } from './result.js';
-import { isOn, severitiesOfPreset } from './severities.js';
-import { nameInId } from '../rule-ids.js';
+import plugin from '../../index.ts';
+import { lintSourceFile } from '../source-file.ts';
+import type { CheckedFile } from './check-files.ts';
+import type { Report } from './result.ts';
+import { isOn, severitiesOfPreset } from './severities.ts';
+import { nameInId } from '../rule-ids.ts';
 
 export interface RecordedErrors {
   /** The number of errors of each rule. */

@@ -1,9 +1,9 @@
 /* What `check` says once for all reports that ask for a new producer. The recipes have the code. */
-import type { Finding } from '../../analysis/result.js';
-import { closeMethodOf } from '../../clients/derived-facts.js';
-import type { ClientId } from '../../clients/index.js';
-import type { ProducerApi } from './result.js';
-import type { Remedy } from '../../rules/messages/remedies.js';
+import type { Finding } from '../../analysis/result.ts';
+import { closeMethodOf } from '../../clients/derived-facts.ts';
+import type { ClientId } from '../../clients/index.ts';
+import type { ProducerApi } from './result.ts';
+import type { Remedy } from '../../rules/messages/remedies.ts';
 
 /** The heading of the rules below, with the verbs of the clients that the reports are about. */
 export function howToRecreate(apis: readonly ProducerApi[]): string {

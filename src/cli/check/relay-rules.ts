@@ -1,7 +1,7 @@
 /* What `check` says once for all reports that tell a relay or a job to replace its producer, or to exit. */
-import { canResumeCommit } from '../../clients/derived-facts.js';
-import { profileOf, type ClientId } from '../../clients/index.js';
-import { RESUMABLE_TESTS } from '../../rules/messages/error-spelling.js';
+import { canResumeCommit } from '../../clients/derived-facts.ts';
+import { profileOf, type ClientId } from '../../clients/index.ts';
+import { RESUMABLE_TESTS } from '../../rules/messages/error-spelling.ts';
 
 export const HOW_TO_RELAY =
   'A relay or a job sends the records of a failed transaction again in its next run:';

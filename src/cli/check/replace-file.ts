@@ -1,9 +1,9 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { isInside } from '../../analysis/project/file-system.js';
-import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
-import { workingRootOf } from '../paths.js';
+import { isInside } from '../../analysis/project/file-system.ts';
+import { projectRootOf } from '../../analysis/project/resolution/project-root.ts';
+import { workingRootOf } from '../paths.ts';
 
 /**
  * The real file that a path leads to. Throws if that is read-only, or lies outside the project. For a path

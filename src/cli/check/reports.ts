@@ -1,19 +1,19 @@
 import type { Linter } from 'eslint';
-import type { Finding } from '../../analysis/result.js';
-import { readSource, realPathOf } from '../../analysis/project/file-system.js';
-import type { Rule } from '../../rules/create-rule.js';
-import { diagnosticOf, type Diagnostic } from '../../rules/messages/diagnostics.js';
-import { actionText, suggestionText } from '../../rules/messages/fix-descriptions.js';
-import { placeRelativeTo } from '../../rules/messages/relative-places.js';
-import { isRelayOrJob } from '../../rules/messages/recovery-advice.js';
-import { adviceText, remediesOf } from '../../rules/messages/remedies.js';
-import { rules, type RuleName } from '../../rules/index.js';
-import { relativePath } from '../../support/relative-path.js';
-import type { LintedFile, SourceFile } from '../source-file.js';
-import { recipePointerFor } from './recipe-pointer.js';
-import { apiToRecreate } from './recreation.js';
-import type { Report, ReportStep } from './result.js';
-import { nameInId } from '../rule-ids.js';
+import type { Finding } from '../../analysis/result.ts';
+import { readSource, realPathOf } from '../../analysis/project/file-system.ts';
+import type { Rule } from '../../rules/create-rule.ts';
+import { diagnosticOf, type Diagnostic } from '../../rules/messages/diagnostics.ts';
+import { actionText, suggestionText } from '../../rules/messages/fix-descriptions.ts';
+import { placeRelativeTo } from '../../rules/messages/relative-places.ts';
+import { isRelayOrJob } from '../../rules/messages/recovery-advice.ts';
+import { adviceText, remediesOf } from '../../rules/messages/remedies.ts';
+import { rules, type RuleName } from '../../rules/index.ts';
+import { relativePath } from '../../support/relative-path.ts';
+import type { LintedFile, SourceFile } from '../source-file.ts';
+import { recipePointerFor } from './recipe-pointer.ts';
+import { apiToRecreate } from './recreation.ts';
+import type { Report, ReportStep } from './result.ts';
+import { nameInId } from '../rule-ids.ts';
 
 function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }: LintedFile): ReportStep[] {
   return finding.traceOf(rule.namedError?.(finding)).map(({ file: path, line, column, length, message }) => {

@@ -1,6 +1,6 @@
 /* What `check` has found. Every format is made from this. Lines and columns start at 1. */
-import type { Cause } from '../../analysis/results/notes/unchecked-causes.js';
-import type { ClientId } from '../../clients/index.js';
+import type { Cause } from '../../analysis/results/notes/unchecked-causes.ts';
+import type { ClientId } from '../../clients/index.ts';
 
 /** Replaces the text between two offsets. They count UTF-16 code units, after a byte order mark. */
 export interface TextEdit {

@@ -1,5 +1,5 @@
-import type { SearchedFile } from '../../analysis/results/notes/unfollowed-calls.js';
-import { parseSourceFile, type SourceFile } from '../source-file.js';
+import type { SearchedFile } from '../../analysis/results/notes/unfollowed-calls.ts';
+import { parseSourceFile, type SourceFile } from '../source-file.ts';
 
 /** A file as the analysis sees it. */
 export interface RunFile {

@@ -1,10 +1,10 @@
 /* Which rules a run of `check` turns on in each file. */
-import { presets } from '../../presets.js';
-import { choice } from '../options.js';
-import { ruleNamed } from '../rule-pages.js';
-import type { RuleSet, SourceFile } from '../source-file.js';
-import { UsageError } from '../usage-error.js';
-import { ADVISORY_RULES } from './result.js';
+import { presets } from '../../presets.ts';
+import { choice } from '../options.ts';
+import { ruleNamed } from '../rule-pages.ts';
+import type { RuleSet, SourceFile } from '../source-file.ts';
+import { UsageError } from '../usage-error.ts';
+import { ADVISORY_RULES } from './result.ts';
 
 /** `eslint` stands for the rules of the project's ESLint configuration. */
 export const PRESETS = ['strict', 'recommended', 'eslint'] as const;

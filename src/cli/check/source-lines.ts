@@ -1,8 +1,8 @@
 /* Draws the source lines of a report for the terminal: each line once, with all of its labels beneath it. */
-import { withVisibleControls } from '../terminal/control-characters.js';
-import type { Paint } from '../terminal/paint.js';
-import { wrappedLines } from '../terminal/wrap.js';
-import type { Report, ReportStep } from './result.js';
+import { withVisibleControls } from '../terminal/control-characters.ts';
+import type { Paint } from '../terminal/paint.ts';
+import { wrappedLines } from '../terminal/wrap.ts';
+import type { Report, ReportStep } from './result.ts';
 
 export const STYLES = { error: 'wrong', warning: 'open' } as const;
 

@@ -2,10 +2,10 @@
  * `--preset eslint`: finds the transactions that go unchecked because the ESLint configuration does not apply
  * the plugin to their files.
  */
-import { analysisOf } from '../../analysis/index.js';
-import { withoutTypes, type Configuration } from '../configuration.js';
-import { parseSourceFile, readSourceFile, reasonNotToParse, type SourceFile } from '../source-file.js';
-import type { Note } from './result.js';
+import { analysisOf } from '../../analysis/index.ts';
+import { withoutTypes, type Configuration } from '../configuration.ts';
+import { parseSourceFile, readSourceFile, reasonNotToParse, type SourceFile } from '../source-file.ts';
+import type { Note } from './result.ts';
 
 /** For a TypeScript file with a transaction, which `check` reads with its own parser. */
 export const missingParserNote = ({ name }: SourceFile): Note => ({

@@ -1,15 +1,15 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from '../configuration.js';
-import { explainedFile } from './explain-file.js';
-import { explanationLines } from './explain-text.js';
-import { EXPLAIN_HELP } from '../help.js';
-import { parsed } from '../options.js';
-import { joinedLines, writeMessages, writeResult } from '../output.js';
-import { argumentPathOf } from '../paths.js';
-import { readSourceFile } from '../source-file.js';
-import type { Io } from '../terminal/io.js';
-import { UsageError } from '../usage-error.js';
+import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from '../configuration.ts';
+import { explainedFile } from './explain-file.ts';
+import { explanationLines } from './explain-text.ts';
+import { EXPLAIN_HELP } from '../help.ts';
+import { parsed } from '../options.ts';
+import { joinedLines, writeMessages, writeResult } from '../output.ts';
+import { argumentPathOf } from '../paths.ts';
+import { readSourceFile } from '../source-file.ts';
+import type { Io } from '../terminal/io.ts';
+import { UsageError } from '../usage-error.ts';
 
 const OPTIONS = {
   ir: { type: 'boolean' },

@@ -1,27 +1,27 @@
 /* Gathers what `explain` prints about a file, or about one of its lines. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { ExplainedTransaction, Explanation, FileLine } from '../../analysis/explanation.js';
-import type { SkipReason } from '../../analysis/selection/plan.js';
-import { analysisOf, explanationOf, skipReasonOf } from '../../analysis/index.js';
-import type { Finding } from '../../analysis/result.js';
-import { relativePath } from '../../support/relative-path.js';
-import type { MapLimit, MapReport, UnresolvedCall } from '../map/handling-map.js';
-import { mapLimitOf } from '../map/map-limit.js';
-import { mapReportOf } from '../map/reports.js';
-import { unresolvedCalls } from '../map/unresolved-calls.js';
-import { realPathOf } from '../../analysis/project/file-system.js';
-import { hasClientDependency } from '../../analysis/project/resolution/packages.js';
-import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
-import { enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
+import type { ExplainedTransaction, Explanation, FileLine } from '../../analysis/explanation.ts';
+import type { SkipReason } from '../../analysis/selection/plan.ts';
+import { analysisOf, explanationOf, skipReasonOf } from '../../analysis/index.ts';
+import type { Finding } from '../../analysis/result.ts';
+import { relativePath } from '../../support/relative-path.ts';
+import type { MapLimit, MapReport, UnresolvedCall } from '../map/handling-map.ts';
+import { mapLimitOf } from '../map/map-limit.ts';
+import { mapReportOf } from '../map/reports.ts';
+import { unresolvedCalls } from '../map/unresolved-calls.ts';
+import { realPathOf } from '../../analysis/project/file-system.ts';
+import { hasClientDependency } from '../../analysis/project/resolution/packages.ts';
+import { projectRootOf } from '../../analysis/project/resolution/project-root.ts';
+import { enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.ts';
 import {
   crashOf,
   parseSourceFile,
   type ReadFailure,
   type ParsedFile,
   type SourceFile,
-} from '../source-file.js';
-import { suppressedReports } from '../suppressed-reports.js';
-import { UsageError } from '../usage-error.js';
+} from '../source-file.ts';
+import { suppressedReports } from '../suppressed-reports.ts';
+import { UsageError } from '../usage-error.ts';
 
 export interface ExplainedReport extends MapReport {
   /** The kind of its finding, with its detail: `swallowed/listed`. */

@@ -5,17 +5,17 @@ import type {
   LimitedChecks,
   Stop,
   StopSubject,
-} from '../../analysis/explanation.js';
-import { SKIP_REASONS } from '../../analysis/selection/plan.js';
-import { functionNameAt } from '../map/function-name.js';
-import type { MapReport } from '../map/handling-map.js';
-import { fullPlace } from '../map/places.js';
-import { ruleOf } from '../map/reports.js';
-import { shortCode } from '../../support/short-code.js';
-import { OPERATIONS } from '../../taxonomy/index.js';
-import { entryText } from './entry-text.js';
-import type { ExplainedFile, ExplainedReport } from './explain-file.js';
-import { REASONS } from './reasons.js';
+} from '../../analysis/explanation.ts';
+import { SKIP_REASONS } from '../../analysis/selection/plan.ts';
+import { functionNameAt } from '../map/function-name.ts';
+import type { MapReport } from '../map/handling-map.ts';
+import { fullPlace } from '../map/places.ts';
+import { ruleOf } from '../map/reports.ts';
+import { shortCode } from '../../support/short-code.ts';
+import { OPERATIONS } from '../../taxonomy/index.ts';
+import { entryText } from './entry-text.ts';
+import type { ExplainedFile, ExplainedReport } from './explain-file.ts';
+import { REASONS } from './reasons.ts';
 
 const LIST = new Intl.ListFormat('en-GB');
 

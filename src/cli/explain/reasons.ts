@@ -1,6 +1,6 @@
 /* The sentence for each reason why the analysis is silent. */
-import type { StopReason } from '../../analysis/explanation.js';
-import { UNSEEN_WORDS } from '../map/words.js';
+import type { StopReason } from '../../analysis/explanation.ts';
+import { UNSEEN_WORDS } from '../map/words.ts';
 
 const unknownCode = (callee: string | undefined): string =>
   callee ? `${callee}, which is unknown code` : 'unknown code';

@@ -1,7 +1,7 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { enclosingClass, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { staticName } from '../../support/syntax/static-name.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { enclosingClass, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { isFunction } from '../../support/syntax/node-kinds.ts';
+import { staticName } from '../../support/syntax/static-name.ts';
 
 const keyName = (key: TSESTree.Node, computed: boolean): string | undefined =>
   staticName(key, computed) ?? (key.type === T.Identifier ? `[${key.name}]` : undefined);

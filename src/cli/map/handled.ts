@@ -6,8 +6,8 @@
  * closing the producer drops the records, so it counts only if the work is retried or the consumer is
  * rewound. Errors of `init` and `abort` lose no records of their own.
  */
-import { isRetriable, type Category, type Operation } from '../../taxonomy/index.js';
-import type { MapStep } from './handling-map.js';
+import { isRetriable, type Category, type Operation } from '../../taxonomy/index.ts';
+import type { MapStep } from './handling-map.ts';
 
 type Kind = MapStep['kind'];
 

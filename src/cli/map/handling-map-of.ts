@@ -1,18 +1,18 @@
 import { resolve } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
-import { analyse, skipReasonOf, usesTypes, type FileContext } from '../../analysis/index.js';
-import type { TextPosition } from '../../analysis/timeline-result.js';
-import { realPathOf } from '../../analysis/project/file-system.js';
-import { hasClientDependency } from '../../analysis/project/resolution/packages.js';
-import { projectRootOf } from '../../analysis/project/resolution/project-root.js';
-import { relativePath } from '../../support/relative-path.js';
-import type { HandlingMap, Place } from './handling-map.js';
-import { hasLostPath } from './layout.js';
-import { mapLimitOf } from './map-limit.js';
-import { lineOf } from './places.js';
-import { mapReportOf } from './reports.js';
-import { findingsIn, mapTableOf } from './table.js';
-import { unresolvedCalls } from './unresolved-calls.js';
+import { analyse, skipReasonOf, usesTypes, type FileContext } from '../../analysis/index.ts';
+import type { TextPosition } from '../../analysis/timeline-result.ts';
+import { realPathOf } from '../../analysis/project/file-system.ts';
+import { hasClientDependency } from '../../analysis/project/resolution/packages.ts';
+import { projectRootOf } from '../../analysis/project/resolution/project-root.ts';
+import { relativePath } from '../../support/relative-path.ts';
+import type { HandlingMap, Place } from './handling-map.ts';
+import { hasLostPath } from './layout.ts';
+import { mapLimitOf } from './map-limit.ts';
+import { lineOf } from './places.ts';
+import { mapReportOf } from './reports.ts';
+import { findingsIn, mapTableOf } from './table.ts';
+import { unresolvedCalls } from './unresolved-calls.ts';
 
 /** The map of a file: for each transaction, what the program does after each operation's errors. */
 export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context: FileContext): HandlingMap {

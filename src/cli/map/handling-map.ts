@@ -2,11 +2,11 @@
  * The data of a handling map. `map --json` writes it almost as it is, so field names and enumerated values
  * belong to the schema.
  */
-import type { ReachedLimit } from '../../analysis/result.js';
-import type { StepKind, UnseenReason } from '../../analysis/timeline-result.js';
-import type { ClientId } from '../../clients/index.js';
-import type { RuleName } from '../../rules/index.js';
-import type { Category, Operation, RowId } from '../../taxonomy/index.js';
+import type { ReachedLimit } from '../../analysis/result.ts';
+import type { StepKind, UnseenReason } from '../../analysis/timeline-result.ts';
+import type { ClientId } from '../../clients/index.ts';
+import type { RuleName } from '../../rules/index.ts';
+import type { Category, Operation, RowId } from '../../taxonomy/index.ts';
 
 /** Adding a field does not change the version; removing one, or changing its meaning, does. */
 export const SCHEMA_VERSION = 1;

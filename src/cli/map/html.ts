@@ -1,6 +1,6 @@
-import { categoryDoc, CATEGORIES } from '../../taxonomy/index.js';
-import { rules } from '../../rules/index.js';
-import { withVisibleControls } from '../terminal/control-characters.js';
+import { categoryDoc, CATEGORIES } from '../../taxonomy/index.ts';
+import { rules } from '../../rules/index.ts';
+import { withVisibleControls } from '../terminal/control-characters.ts';
 import type {
   Cell,
   HandlingMap,
@@ -11,8 +11,8 @@ import type {
   Place,
   TransactionTable,
   Verdict,
-} from './handling-map.js';
-import { STYLE } from './html-style.js';
+} from './handling-map.ts';
+import { STYLE } from './html-style.ts';
 import {
   columnsOf,
   linesOfCell,
@@ -22,12 +22,12 @@ import {
   reportNote,
   titleOf,
   type CellLine,
-} from './layout.js';
-import { fullPlace, lineOf, shortPlace } from './places.js';
-import { reportsOf } from './reports.js';
-import { totalsOf } from './totals.js';
-import { HEADINGS, LEGEND, legendVerdicts, LOST_PATH, MARKS, OWN_NAMES } from './words.js';
-import { counted } from '../terminal/counted.js';
+} from './layout.ts';
+import { fullPlace, lineOf, shortPlace } from './places.ts';
+import { reportsOf } from './reports.ts';
+import { totalsOf } from './totals.ts';
+import { HEADINGS, LEGEND, legendVerdicts, LOST_PATH, MARKS, OWN_NAMES } from './words.ts';
+import { counted } from '../terminal/counted.ts';
 
 export interface PageOptions {
   /** Whether each cell's list of errors is expanded from the start. */

@@ -1,6 +1,6 @@
-import { withVisibleControls } from '../terminal/control-characters.js';
-import { SCHEMA_VERSION, type HandlingMap, type MapStep } from './handling-map.js';
-import { totalsOf } from './totals.js';
+import { withVisibleControls } from '../terminal/control-characters.ts';
+import { SCHEMA_VERSION, type HandlingMap, type MapStep } from './handling-map.ts';
+import { totalsOf } from './totals.ts';
 
 /** The steps that schema 1 spells differently. */
 const STEPS_IN_SCHEMA: ReadonlyMap<unknown, object> = new Map<MapStep['kind'], object>([

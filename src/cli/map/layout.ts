@@ -2,7 +2,7 @@
  * What the terminal, Markdown and HTML formats have in common: the columns of a table, the entries of a cell,
  * and their text.
  */
-import { profileOf } from '../../clients/index.js';
+import { profileOf } from '../../clients/index.ts';
 import type {
   Assessment,
   Cell,
@@ -13,11 +13,11 @@ import type {
   Path,
   Place,
   TransactionTable,
-} from './handling-map.js';
-import { shortPlace } from './places.js';
-import { worstOf } from './verdicts.js';
-import { HEADINGS, LOST_PATH, MARKS } from './words.js';
-import { counted } from '../terminal/counted.js';
+} from './handling-map.ts';
+import { shortPlace } from './places.ts';
+import { worstOf } from './verdicts.ts';
+import { HEADINGS, LOST_PATH, MARKS } from './words.ts';
+import { counted } from '../terminal/counted.ts';
 
 /** One line of a cell: how a group of errors is handled, and whether that is right. */
 export interface CellLine extends Assessment {

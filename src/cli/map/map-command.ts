@@ -1,18 +1,18 @@
 import manifest from '../../../package.json' with { type: 'json' };
-import { htmlPage } from './html.js';
-import { jsonText } from './json.js';
-import { markdownText } from './markdown.js';
-import { totalsOf } from './totals.js';
-import { mapsText } from './terminal.js';
-import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from '../configuration.js';
-import { MAP_HELP } from '../help.js';
-import { mappedFiles } from './mapped-files.js';
-import { parsed } from '../options.js';
-import { joinedLines, writeMessages, writeResult } from '../output.js';
-import { progressOn } from '../terminal/progress.js';
-import { wantsColor, widthOf, type Io } from '../terminal/io.js';
-import { painter } from '../terminal/paint.js';
-import { UsageError } from '../usage-error.js';
+import { htmlPage } from './html.ts';
+import { jsonText } from './json.ts';
+import { markdownText } from './markdown.ts';
+import { totalsOf } from './totals.ts';
+import { mapsText } from './terminal.ts';
+import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from '../configuration.ts';
+import { MAP_HELP } from '../help.ts';
+import { mappedFiles } from './mapped-files.ts';
+import { parsed } from '../options.ts';
+import { joinedLines, writeMessages, writeResult } from '../output.ts';
+import { progressOn } from '../terminal/progress.ts';
+import { wantsColor, widthOf, type Io } from '../terminal/io.ts';
+import { painter } from '../terminal/paint.ts';
+import { UsageError } from '../usage-error.ts';
 
 const OPTIONS = {
   rows: { type: 'boolean' },

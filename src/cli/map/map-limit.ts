@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
-import type { ReachedLimit } from '../../analysis/result.js';
-import type { MapLimit } from './handling-map.js';
-import { startOf } from './places.js';
+import type { ReachedLimit } from '../../analysis/result.ts';
+import type { MapLimit } from './handling-map.ts';
+import { startOf } from './places.ts';
 
 const LIMITS: Readonly<Record<ReachedLimit['kind'], string>> = {
   states: 'the number of states at one point',

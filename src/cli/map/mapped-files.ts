@@ -1,11 +1,11 @@
-import { skipReasonOf } from '../../analysis/index.js';
-import type { HandlingMap } from './handling-map.js';
-import { handlingMapOf } from './handling-map-of.js';
-import { reportsOf } from './reports.js';
-import { withSuppressions } from './suppressions.js';
-import type { Configuration } from '../configuration.js';
-import type { Progress } from '../terminal/progress.js';
-import { selectedFiles } from '../selected-files.js';
+import { skipReasonOf } from '../../analysis/index.ts';
+import type { HandlingMap } from './handling-map.ts';
+import { handlingMapOf } from './handling-map-of.ts';
+import { reportsOf } from './reports.ts';
+import { withSuppressions } from './suppressions.ts';
+import type { Configuration } from '../configuration.ts';
+import type { Progress } from '../terminal/progress.ts';
+import { selectedFiles } from '../selected-files.ts';
 import {
   crashOf,
   parseSourceFile,
@@ -13,8 +13,8 @@ import {
   type SkippedFile,
   type ReadFailure,
   type SourceFile,
-} from '../source-file.js';
-import { suppressedReports } from '../suppressed-reports.js';
+} from '../source-file.ts';
+import { suppressedReports } from '../suppressed-reports.ts';
 
 export interface MappedFiles {
   readonly maps: readonly HandlingMap[];

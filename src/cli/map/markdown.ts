@@ -1,5 +1,5 @@
-import { withVisibleControls } from '../terminal/control-characters.js';
-import type { HandlingMap, MapReport, TransactionTable } from './handling-map.js';
+import { withVisibleControls } from '../terminal/control-characters.ts';
+import type { HandlingMap, MapReport, TransactionTable } from './handling-map.ts';
 import {
   columnsOf,
   linesOfCell,
@@ -11,10 +11,10 @@ import {
   rowEntriesOf,
   titleOf,
   type CellLine,
-} from './layout.js';
-import { fullPlace, lineOf, shortPlace } from './places.js';
-import { totalsOf, totalsText } from './totals.js';
-import { LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.js';
+} from './layout.ts';
+import { fullPlace, lineOf, shortPlace } from './places.ts';
+import { totalsOf, totalsText } from './totals.ts';
+import { LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.ts';
 
 /**
  * Escapes text outside of code spans. Beside CommonMark's syntax this covers that of GitHub and GitLab:

@@ -1,9 +1,9 @@
 /* Turns timelines, the steps that the analysis records after an error, into the paths that a cell shows. */
-import type { TextPosition, TimelineStep, Timeline } from '../../analysis/timeline-result.js';
-import { isHandled, type MapFailure } from './handled.js';
-import type { MapStep, Path, Place } from './handling-map.js';
-import { placeKey } from './places.js';
-import { stepWords, UNSEEN_WORDS } from './words.js';
+import type { TextPosition, TimelineStep, Timeline } from '../../analysis/timeline-result.ts';
+import { isHandled, type MapFailure } from './handled.ts';
+import type { MapStep, Path, Place } from './handling-map.ts';
+import { placeKey } from './places.ts';
+import { stepWords, UNSEEN_WORDS } from './words.ts';
 
 export interface PathOptions {
   readonly failure: MapFailure;

@@ -1,5 +1,5 @@
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { Place, TransactionTable } from './handling-map.js';
+import type { Place, TransactionTable } from './handling-map.ts';
 
 export const startOf = ({ loc: { start } }: TSESTree.Node): Place => ({
   line: start.line,

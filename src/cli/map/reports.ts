@@ -1,9 +1,9 @@
-import { KINDS, type FindingKind } from '../../analysis/checks/finding-kind.js';
-import type { Finding } from '../../analysis/result.js';
-import type { Rule } from '../../rules/create-rule.js';
-import { rules, type RuleName } from '../../rules/index.js';
-import type { HandlingMap, MapReport } from './handling-map.js';
-import { startOf } from './places.js';
+import { KINDS, type FindingKind } from '../../analysis/checks/finding-kind.ts';
+import type { Finding } from '../../analysis/result.ts';
+import type { Rule } from '../../rules/create-rule.ts';
+import { rules, type RuleName } from '../../rules/index.ts';
+import type { HandlingMap, MapReport } from './handling-map.ts';
+import { startOf } from './places.ts';
 
 const RULES = new Map<FindingKind, Rule>(
   Object.values(rules).flatMap((rule) => rule.kinds.map((kind) => [kind, rule])),

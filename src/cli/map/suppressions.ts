@@ -1,4 +1,4 @@
-import type { HandlingMap, MapReport, TransactionTable, Verdict } from './handling-map.js';
+import type { HandlingMap, MapReport, TransactionTable, Verdict } from './handling-map.ts';
 
 /** Flags the given reports as suppressed. A wrong cell becomes `suppressed` when all of its reports are. */
 export function withSuppressions(map: HandlingMap, suppressed: ReadonlySet<MapReport>): HandlingMap {

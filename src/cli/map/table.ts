@@ -2,19 +2,19 @@
  * Builds the table of one transaction. A cell is wrong if a finding covers it, and right only if every path
  * is known to handle the error.
  */
-import type { Finding } from '../../analysis/result.js';
+import type { Finding } from '../../analysis/result.ts';
 import type {
   MistakeCoverage,
   Handling,
   TextPosition,
   RecordedCall,
   RecordedTransaction,
-} from '../../analysis/timeline-result.js';
-import { type VariantTable } from '../../analysis/domain/variants.js';
-import { categoryOfError } from '../../clients/overrides.js';
-import { CATEGORIES, OPERATIONS, type Category } from '../../taxonomy/index.js';
-import { functionNameAt } from './function-name.js';
-import type { MapFailure } from './handled.js';
+} from '../../analysis/timeline-result.ts';
+import { type VariantTable } from '../../analysis/domain/variants.ts';
+import { categoryOfError } from '../../clients/overrides.ts';
+import { CATEGORIES, OPERATIONS, type Category } from '../../taxonomy/index.ts';
+import { functionNameAt } from './function-name.ts';
+import type { MapFailure } from './handled.ts';
 import type {
   Assessment,
   Cell,
@@ -26,15 +26,15 @@ import type {
   Path,
   Place,
   TransactionTable,
-} from './handling-map.js';
-import { pathsKey, pathsOf } from './paths.js';
-import { startOf } from './places.js';
-import { shortCode } from '../../support/short-code.js';
-import { isAboutHandling, mapReportOf } from './reports.js';
-import { worstOf } from './verdicts.js';
-import { stepWords } from './words.js';
-import type { FindingKind } from '../../analysis/checks/finding-kind.js';
-import { CLI_DESCRIPTORS } from '../kind-descriptors.js';
+} from './handling-map.ts';
+import { pathsKey, pathsOf } from './paths.ts';
+import { startOf } from './places.ts';
+import { shortCode } from '../../support/short-code.ts';
+import { isAboutHandling, mapReportOf } from './reports.ts';
+import { worstOf } from './verdicts.ts';
+import { stepWords } from './words.ts';
+import type { FindingKind } from '../../analysis/checks/finding-kind.ts';
+import { CLI_DESCRIPTORS } from '../kind-descriptors.ts';
 
 export interface TableOptions {
   /** False if a limit was reached, so that paths may be missing. */

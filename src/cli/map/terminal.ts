@@ -1,5 +1,5 @@
 /* Maps as text: a grid if the terminal is wide enough, otherwise a list. */
-import type { Cell, HandlingMap, MapReport, OperationLine, TransactionTable } from './handling-map.js';
+import type { Cell, HandlingMap, MapReport, OperationLine, TransactionTable } from './handling-map.ts';
 import {
   cellText,
   columnsOf,
@@ -11,12 +11,12 @@ import {
   rowEntriesOf,
   titleOf,
   type CellLine,
-} from './layout.js';
-import { fullPlace, lineOf, shortPlace } from './places.js';
-import { totalsOf, totalsText } from './totals.js';
-import { HEADINGS, LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.js';
-import { wrappedLines } from '../terminal/wrap.js';
-import type { Paint, Style } from '../terminal/paint.js';
+} from './layout.ts';
+import { fullPlace, lineOf, shortPlace } from './places.ts';
+import { totalsOf, totalsText } from './totals.ts';
+import { HEADINGS, LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.ts';
+import { wrappedLines } from '../terminal/wrap.ts';
+import type { Paint, Style } from '../terminal/paint.ts';
 
 export interface TerminalOptions {
   /** The number of characters in a line. */

@@ -1,7 +1,7 @@
-import type { HandlingMap, Verdict } from './handling-map.js';
-import { reportsOf } from './reports.js';
-import { MARKS } from './words.js';
-import { counted } from '../terminal/counted.js';
+import type { HandlingMap, Verdict } from './handling-map.ts';
+import { reportsOf } from './reports.ts';
+import { MARKS } from './words.ts';
+import { counted } from '../terminal/counted.ts';
 
 export interface Totals {
   readonly files: number;

@@ -1,11 +1,11 @@
 /* Describes the untraced begins of a file for the map and for `explain`. */
-import type { Analysis } from '../../analysis/result.js';
-import { SETTINGS_KEY } from '../../settings.js';
-import type { Source } from '../../support/syntax/estree.js';
-import type { UnresolvedCall } from './handling-map.js';
-import { startOf } from './places.js';
-import { shortCode } from '../../support/short-code.js';
-import { untracedBegins, type UntracedBegin } from '../../analysis/results/notes/untraced-begins.js';
+import type { Analysis } from '../../analysis/result.ts';
+import { SETTINGS_KEY } from '../../settings.ts';
+import type { Source } from '../../support/syntax/estree.ts';
+import type { UnresolvedCall } from './handling-map.ts';
+import { startOf } from './places.ts';
+import { shortCode } from '../../support/short-code.ts';
+import { untracedBegins, type UntracedBegin } from '../../analysis/results/notes/untraced-begins.ts';
 
 function describe(source: Source, { call, specifier }: UntracedBegin): UnresolvedCall {
   const code = shortCode(source.getText(call));

@@ -1,4 +1,4 @@
-import type { Verdict } from './handling-map.js';
+import type { Verdict } from './handling-map.ts';
 
 const WORST_FIRST: readonly Verdict[] = ['wrong', 'suppressed', 'open', 'right'];
 

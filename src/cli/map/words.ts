@@ -1,7 +1,7 @@
 /* The words and marks of a map. */
-import type { UnseenReason } from '../../analysis/timeline-result.js';
-import type { Category, Operation } from '../../taxonomy/index.js';
-import type { MapStep, OwnLine, Verdict } from './handling-map.js';
+import type { UnseenReason } from '../../analysis/timeline-result.ts';
+import type { Category, Operation } from '../../taxonomy/index.ts';
+import type { MapStep, OwnLine, Verdict } from './handling-map.ts';
 
 type Kind = MapStep['kind'];
 

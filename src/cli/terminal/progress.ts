@@ -1,5 +1,5 @@
-import { withVisibleControls } from './control-characters.js';
-import type { Io } from './io.js';
+import { withVisibleControls } from './control-characters.ts';
+import type { Io } from './io.ts';
 
 export interface Progress {
   /** Says that a file is about to be worked on. */

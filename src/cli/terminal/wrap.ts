@@ -1,4 +1,4 @@
-import { withVisibleControls } from './control-characters.js';
+import { withVisibleControls } from './control-characters.ts';
 
 /**
  * Breaks a text into lines, cutting words that are longer than a line. All text from the user's files passes

@@ -1,4 +1,4 @@
-import { PROTOCOL_ERRORS } from './protocol.js';
+import { PROTOCOL_ERRORS } from './protocol.ts';
 
 const OLDER_NAMES: Readonly<Record<string, string>> = {
   UNKNOWN_SERVER_ERROR: 'UNKNOWN',

@@ -3,7 +3,7 @@
  * Confluent's package.
  * Source: lib/error.js of node-rdkafka 3.6.1 and of @confluentinc/kafka-javascript 1.10.1, which agree.
  */
-import { EARLY_ERRORS } from './protocol.js';
+import { EARLY_ERRORS } from './protocol.ts';
 
 /** The constant for any other code of {@link EARLY_ERRORS} is `ERR_` and the protocol's name. */
 const LISTED = {

@@ -1,4 +1,4 @@
-import { PROTOCOL_ERRORS } from './protocol.js';
+import { PROTOCOL_ERRORS } from './protocol.ts';
 
 /**
  * The protocol errors that Platformatic knows, by code.

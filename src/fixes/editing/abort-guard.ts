@@ -1,15 +1,15 @@
 /* Builds the `.catch(…)` that keeps a failed abort from replacing the error that its handler has caught. */
-import { profileOf } from '../../clients/index.js';
-import { enclosingCatch } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.js';
-import type { FixContext, Source } from '../candidate.js';
-import { declaresBlockingAbort } from '../restart/declared-type.js';
-import { inserted, type Change } from './change.js';
-import { indentAt, layoutOf } from './layout.js';
-import { logFunctionAt } from './log-function.js';
-import { namesIn } from './names.js';
+import { profileOf } from '../../clients/index.ts';
+import { enclosingCatch } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { declaresBlockingAbort } from '../restart/declared-type.ts';
+import { inserted, type Change } from './change.ts';
+import { indentAt, layoutOf } from './layout.ts';
+import { logFunctionAt } from './log-function.ts';
+import { namesIn } from './names.ts';
 
 const MESSAGE = 'Failed to abort the transaction';
 const AGGREGATE_ERROR_YEAR = 2021;

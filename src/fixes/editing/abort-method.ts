@@ -1,11 +1,11 @@
 /* Chooses the method with which a fix aborts a transaction. */
-import { methodsOf } from '../../clients/index.js';
-import { JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-methods.js';
-import type { TSESTree } from '../../support/syntax/estree.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import type { FixContext } from '../candidate.js';
-import { typeAllowsAbort } from '../restart/declared-type.js';
-import { allNodesOf, isSameReference } from '../restart/references.js';
+import { methodsOf } from '../../clients/index.ts';
+import { JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-methods.ts';
+import type { TSESTree } from '../../support/syntax/estree.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import type { FixContext } from '../candidate.ts';
+import { typeAllowsAbort } from '../restart/declared-type.ts';
+import { allNodesOf, isSameReference } from '../restart/references.ts';
 
 /** The name of a client's abort, if that takes no arguments and returns a promise. */
 export function abortMethodOf(context: FixContext, producer: TSESTree.Node): string | undefined {

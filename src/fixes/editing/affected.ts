@@ -1,13 +1,13 @@
 /* The code that a change deletes, and the declarations that lose a use with it. */
-import { firstIndexWhere } from '../../support/first-index.js';
-import { contains, enclosingClass } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { memberName, staticName } from '../../support/syntax/static-name.js';
-import { isDeclaredAsExport, isParameter, variableOf } from '../../support/syntax/variables.js';
-import { childrenOf, nodesIn } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import { LOG_LEVELS } from '../effects.js';
-import { isKept, namesWrittenBy, type Change } from './change.js';
+import { firstIndexWhere } from '../../support/first-index.ts';
+import { contains, enclosingClass } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { memberName, staticName } from '../../support/syntax/static-name.ts';
+import { isDeclaredAsExport, isParameter, variableOf } from '../../support/syntax/variables.ts';
+import { childrenOf, nodesIn } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import { LOG_LEVELS } from '../effects.ts';
+import { isKept, namesWrittenBy, type Change } from './change.ts';
 
 /** The children of a node that overlap an edit of a change. */
 export function childrenTouchedBy(source: Source, change: Change, node: TSESTree.Node): TSESTree.Node[] {

@@ -1,13 +1,13 @@
 /* The counters of a retry, and the tests of their limits. */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { LoopNode } from '../../support/syntax/node-kinds.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import { isTested } from './dead-branch.js';
-import { isLoopVariable } from './loops.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { LoopNode } from '../../support/syntax/node-kinds.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import { isTested } from './dead-branch.ts';
+import { isLoopVariable } from './loops.ts';
 
 /** The expressions that assign the counters and flags of a loop. */
 export const stepsIn = (source: Source, loop: LoopNode): TSESTree.Node[] =>

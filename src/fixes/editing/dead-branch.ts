@@ -1,10 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves } from '../../support/syntax/exits.js';
-import { hasType, isFunction } from '../../support/syntax/node-kinds.js';
-import type { Source } from '../candidate.js';
-import { removed, type Change } from './change.js';
-import { deleted, hoisted, replacedByPart } from './removal.js';
-import { endOfLineComments, removedWithLine, siblingsAfter, withParentheses } from './statements.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves } from '../../support/syntax/exits.ts';
+import { hasType, isFunction } from '../../support/syntax/node-kinds.ts';
+import type { Source } from '../candidate.ts';
+import { removed, type Change } from './change.ts';
+import { deleted, hoisted, replacedByPart } from './removal.ts';
+import { endOfLineComments, removedWithLine, siblingsAfter, withParentheses } from './statements.ts';
 
 /** Whether a condition has no effects, so that it need not be evaluated. */
 export type IsPure = (test: TSESTree.Node) => boolean;

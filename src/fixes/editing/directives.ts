@@ -1,7 +1,7 @@
 /* Comments that instruct a linter, a compiler or a coverage tool. */
-import { AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
-import type { Source } from '../candidate.js';
-import { isKept, type Change } from './change.js';
+import { AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.ts';
+import type { Source } from '../candidate.ts';
+import { isKept, type Change } from './change.ts';
 
 /** The look-ahead keeps `eslint-disable` from matching `eslint-disable-next-line`. */
 const WIDE_DIRECTIVE =

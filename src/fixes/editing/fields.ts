@@ -1,6 +1,6 @@
-import { enclosingClass } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
+import { enclosingClass } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.ts';
 
 /** The declaration of `this.name` in its class: a field, or a parameter property of the constructor. */
 export function classFieldOf(access: TSESTree.Node): TSESTree.Node | undefined {

@@ -1,11 +1,11 @@
 /* The flags that end a retry loop, such as `isSent` in `while (!isSent)`. */
-import { constantOf } from '../../support/syntax/constants.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isAbsentValue, isFunction } from '../../support/syntax/node-kinds.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import type { Source } from '../candidate.js';
+import { constantOf } from '../../support/syntax/constants.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isAbsentValue, isFunction } from '../../support/syntax/node-kinds.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import type { Source } from '../candidate.ts';
 
 /** What is known of a value: it is the result of a send, or that constant. Undefined if nothing is. */
 type Known = 'result' | 'true' | 'false' | 'null' | 'undefined' | undefined;

@@ -1,14 +1,14 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasOwnThis } from '../../support/syntax/own-this.js';
-import { exitsOf } from '../../support/syntax/exits.js';
-import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
-import { isReassigned } from '../../support/syntax/variables.js';
-import type { Source } from '../candidate.js';
-import { replaced, type Change, type Piece } from './change.js';
-import { indentAt, layoutOf, moved } from './layout.js';
-import { keepingComments, statementListOf, onlyExpression } from './statements.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasOwnThis } from '../../support/syntax/own-this.ts';
+import { exitsOf } from '../../support/syntax/exits.ts';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { wrapped } from '../../support/syntax/unwrapped.ts';
+import { isReassigned } from '../../support/syntax/variables.ts';
+import type { Source } from '../candidate.ts';
+import { replaced, type Change, type Piece } from './change.ts';
+import { indentAt, layoutOf, moved } from './layout.ts';
+import { keepingComments, statementListOf, onlyExpression } from './statements.ts';
 
 /**
  * Replaces a statement with code that awaits one call at a time.

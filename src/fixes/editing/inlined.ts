@@ -1,14 +1,14 @@
-import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { hasType, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { hasOwnThis } from '../../support/syntax/own-this.js';
-import { discardOf } from '../../support/syntax/promise-chain.js';
-import { isAwaited } from '../../support/syntax/usage.js';
-import type { Source } from '../candidate.js';
-import { isKept, replaced, type Change, type Edit } from './change.js';
-import { hoisted } from './removal.js';
-import { awaitingStatement, onlyExpression, ownerEndedBy } from './statements.js';
+import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { hasType, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { hasOwnThis } from '../../support/syntax/own-this.ts';
+import { discardOf } from '../../support/syntax/promise-chain.ts';
+import { isAwaited } from '../../support/syntax/usage.ts';
+import type { Source } from '../candidate.ts';
+import { isKept, replaced, type Change, type Edit } from './change.ts';
+import { hoisted } from './removal.ts';
+import { awaitingStatement, onlyExpression, ownerEndedBy } from './statements.ts';
 
 /** A call that runs a callback, and what the code around it does with the result. */
 interface CallContext {

@@ -1,9 +1,9 @@
-import { oncePer } from '../../support/memoize.js';
-import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import { walk } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import { inOrder, textOfPiece, type Change, type Piece } from './change.js';
+import { oncePer } from '../../support/memoize.ts';
+import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import { walk } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import { inOrder, textOfPiece, type Change, type Piece } from './change.ts';
 
 /** The formatting conventions of a file. */
 export interface Layout {

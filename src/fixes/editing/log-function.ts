@@ -1,18 +1,18 @@
 /* Chooses the function with which added code logs an error. It must accept a single string. */
-import { loggingPackageOf } from '../../analysis/models/loggers.js';
-import { enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { isText } from '../../support/syntax/node-kinds.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.js';
-import { nodesIn, walk } from '../../support/syntax/walk.js';
-import { definitionOf } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { isTrustedLogger } from '../loggers.js';
-import { isTested } from './dead-branch.js';
-import { classFieldOf } from './fields.js';
-import { isSameCode } from './statements.js';
+import { loggingPackageOf } from '../../analysis/models/loggers.ts';
+import { enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { importedFrom } from '../../support/syntax/imported-from.ts';
+import { isText } from '../../support/syntax/node-kinds.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn, walk } from '../../support/syntax/walk.ts';
+import { definitionOf } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { isTrustedLogger } from '../loggers.ts';
+import { isTested } from './dead-branch.ts';
+import { classFieldOf } from './fields.ts';
+import { isSameCode } from './statements.ts';
 
 /** Whether a path such as `this.logger` has the same value at another place of its function. */
 function isAvailableAt(source: Source, path: TSESTree.Node, place: TSESTree.Node): boolean {

@@ -2,25 +2,25 @@
  * Reduces a loop to one pass, which is written `do ... while (false)` until the simplifier has removed its
  * jumps.
  */
-import { constantOf } from '../../support/syntax/constants.js';
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { isBoolean, type LoopNode } from '../../support/syntax/node-kinds.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import { inserted, replaced, type Change } from './change.js';
-import { flagFalsifying } from './flags.js';
-import { indentAt, layoutOf } from './layout.js';
+import { constantOf } from '../../support/syntax/constants.ts';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { isBoolean, type LoopNode } from '../../support/syntax/node-kinds.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { resolved, usesOf, variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import { inserted, replaced, type Change } from './change.ts';
+import { flagFalsifying } from './flags.ts';
+import { indentAt, layoutOf } from './layout.ts';
 import {
   endOfLineComments,
   statementListOf,
   separatorBefore,
   statementsAfter,
   withParentheses,
-} from './statements.js';
+} from './statements.ts';
 
 /** Splits a condition at each `&&`. */
 function operandsOf(test: TSESTree.Node | null): TSESTree.Node[] {

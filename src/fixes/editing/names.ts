@@ -1,13 +1,13 @@
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { FunctionNode } from '../../support/syntax/node-kinds.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import { inserted, replaced, type Change, type Edit } from './change.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { parametersOf } from '../../support/syntax/parameters.ts';
+import { lastNameOf } from '../../support/syntax/static-name.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import { inserted, replaced, type Change, type Edit } from './change.ts';
 
 /** The names of all identifiers in a node. */
 export const namesIn = (source: Source, node: TSESTree.Node): Set<string> =>

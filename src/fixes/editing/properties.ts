@@ -1,9 +1,9 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { staticName } from '../../support/syntax/static-name.js';
-import type { Source } from '../candidate.js';
-import { inserted, type Change } from './change.js';
-import { isFirstOnLine, lineBreakAt } from './layout.js';
-import { endOfLineComments } from './statements.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { staticName } from '../../support/syntax/static-name.ts';
+import type { Source } from '../candidate.ts';
+import { inserted, type Change } from './change.ts';
+import { isFirstOnLine, lineBreakAt } from './layout.ts';
+import { endOfLineComments } from './statements.ts';
 
 /** The last property of that name in an object literal. */
 export const propertyNamed = (

@@ -1,12 +1,12 @@
 /* Removes a statement, or the construct around some statements. */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isEmptyBlock, type Handler } from '../../support/syntax/node-kinds.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import { removed, replaced, type Change, type Edit } from './change.js';
-import { indentAt, moved, trimmed } from './layout.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isEmptyBlock, type Handler } from '../../support/syntax/node-kinds.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import { removed, replaced, type Change, type Edit } from './change.ts';
+import { indentAt, moved, trimmed } from './layout.ts';
 import {
   endBefore,
   isUsing,
@@ -16,7 +16,7 @@ import {
   separatorBefore,
   siblingBefore,
   withParentheses,
-} from './statements.js';
+} from './statements.ts';
 
 /** Removes a statement, by default with its comments. */
 export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithComments(source, node)): Edit {

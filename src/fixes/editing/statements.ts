@@ -1,10 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
-import type { Source } from '../candidate.js';
-import { inserted, isKept, removed, replaced, type Change, type Edit, type Piece } from './change.js';
-import { isWideDirective } from './directives.js';
-import { indentAt, isFirstOnLine, layoutOf, lineStart, moved } from './layout.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { wrapped } from '../../support/syntax/unwrapped.ts';
+import type { Source } from '../candidate.ts';
+import { inserted, isKept, removed, replaced, type Change, type Edit, type Piece } from './change.ts';
+import { isWideDirective } from './directives.ts';
+import { indentAt, isFirstOnLine, layoutOf, lineStart, moved } from './layout.ts';
 
 /** Consecutive statements. */
 export type StatementList = readonly TSESTree.Statement[];

@@ -1,6 +1,6 @@
-import type { Source } from '../candidate.js';
-import { ChangedText, isConsistent, isKept, replaced, type Change } from './change.js';
-import { isFirstOnLine, layoutOf, lineStart } from './layout.js';
+import type { Source } from '../candidate.ts';
+import { ChangedText, isConsistent, isKept, replaced, type Change } from './change.ts';
+import { isFirstOnLine, layoutOf, lineStart } from './layout.ts';
 
 /**
  * If a change removes the brace of `} // end of the retry`, the comment would join the code before it. This

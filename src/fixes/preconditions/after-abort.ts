@@ -3,25 +3,25 @@
  * `markAborted` does not run. A fix that skips or guards the abort makes it run for records that may be
  * committed. These checks decide whether that is harmless.
  */
-import { contains, enclosingCatch } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { exitsOf, isJump } from '../../support/syntax/exits.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { isParameter } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext, Source } from '../candidate.js';
-import { namesIn } from '../editing/names.js';
+import { contains, enclosingCatch } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { exitsOf, isJump } from '../../support/syntax/exits.ts';
+import { isFunction } from '../../support/syntax/node-kinds.ts';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { isParameter } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { namesIn } from '../editing/names.ts';
 import {
   branchBodyOf,
   statementsAfter,
   statementsBefore,
   type StatementList,
-} from '../editing/statements.js';
-import { reaches } from '../calls.js';
-import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
-import { mentionsRollback } from './prose.js';
+} from '../editing/statements.ts';
+import { reaches } from '../calls.ts';
+import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.ts';
+import { mentionsRollback } from './prose.ts';
 
 const RESPONSE_METHOD = /^(?:status|sendStatus|code|writeHead|send|json|end)$/;
 const HTTP_STATUS = /^[2-5]\d\d$/;

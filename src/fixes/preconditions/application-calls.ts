@@ -4,17 +4,17 @@
  *
  *   if (error instanceof TransactionAbortableException) await this.restart();
  */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { globalPathOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { directOperationsAt, functionOf } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { isSameCode } from '../editing/statements.js';
-import { doesOnly, effectsOf, LOG_LEVELS, mayDo } from '../effects.js';
-import { holdsProducer } from './producers.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { importedFrom } from '../../support/syntax/imported-from.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { globalPathOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { directOperationsAt, functionOf } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { isSameCode } from '../editing/statements.ts';
+import { doesOnly, effectsOf, LOG_LEVELS, mayDo } from '../effects.ts';
+import { holdsProducer } from './producers.ts';
 
 /** Whether a call goes to the client, judged by its receiver: the analysis does not run a dead branch. */
 function isClientCall(context: FixContext, call: TSESTree.CallExpression): boolean {

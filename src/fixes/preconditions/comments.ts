@@ -1,9 +1,9 @@
 /* A change must not leave a comment that no longer holds. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { Source } from '../candidate.js';
-import { nodesTouchedBy } from '../editing/affected.js';
-import { isKept, type Change } from '../editing/change.js';
-import { isFirstOnLine } from '../editing/layout.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { Source } from '../candidate.ts';
+import { nodesTouchedBy } from '../editing/affected.ts';
+import { isKept, type Change } from '../editing/change.ts';
+import { isFirstOnLine } from '../editing/layout.ts';
 
 /** The literal, or the value of a property, that has exactly this range. */
 function valueAt(source: Source, [start, end]: TSESTree.Range): TSESTree.Node | undefined {

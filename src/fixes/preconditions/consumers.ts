@@ -1,10 +1,10 @@
 /* Recognises the functions that a consumer calls with its records. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { referencesTo } from '../../support/syntax/function-references.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { calledMethod, staticName } from '../../support/syntax/static-name.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
-import type { Source } from '../candidate.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { referencesTo } from '../../support/syntax/function-references.ts';
+import { isFunction } from '../../support/syntax/node-kinds.ts';
+import { calledMethod, staticName } from '../../support/syntax/static-name.ts';
+import { wrapped } from '../../support/syntax/unwrapped.ts';
+import type { Source } from '../candidate.ts';
 
 /** For `handle.bind(this)`, the `bind` call. For any other reference to a function, the reference itself. */
 export function withBind(reference: TSESTree.Node): TSESTree.Node {

@@ -1,17 +1,17 @@
 /* When a branch that the analysis takes for dead can run after all. */
-import { profileOf } from '../../clients/index.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isHandler } from '../../support/syntax/node-kinds.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { resolved } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { NEEDS_REVIEW, SAFE, UNSEEN_CODE, type Applicability } from '../applicability.js';
-import { directOperationsAt } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { baseOf } from '../restart/references.js';
-import { awaitsUnknownCode } from './failures.js';
-import { attemptOf } from './handlers.js';
-import { isConfiguredElsewhere, isLentOrPatched, isUntouched } from './untouched-producer.js';
+import { profileOf } from '../../clients/index.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isHandler } from '../../support/syntax/node-kinds.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { resolved } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { NEEDS_REVIEW, SAFE, UNSEEN_CODE, type Applicability } from '../applicability.ts';
+import { directOperationsAt } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { baseOf } from '../restart/references.ts';
+import { awaitsUnknownCode } from './failures.ts';
+import { attemptOf } from './handlers.ts';
+import { isConfiguredElsewhere, isLentOrPatched, isUntouched } from './untouched-producer.ts';
 
 /** Whether a handler tests for a code that the broker should not send, but that the client would pass on. */
 const testsUnexpectedCode = ({ analysis, finding }: FixContext): boolean =>

@@ -1,13 +1,13 @@
 /* Whether it matters to a function which error one of its calls fails with. */
-import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isHandler, type Handler } from '../../support/syntax/node-kinds.js';
-import { isChainCall, nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { isAwaited } from '../../support/syntax/usage.js';
-import { globalPathOf, usesOf } from '../../support/syntax/variables.js';
-import type { FixContext } from '../candidate.js';
-import { mayDo, onlyRecords } from '../effects.js';
-import { errorOf } from './handlers.js';
+import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isHandler, type Handler } from '../../support/syntax/node-kinds.ts';
+import { isChainCall, nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { isAwaited } from '../../support/syntax/usage.ts';
+import { globalPathOf, usesOf } from '../../support/syntax/variables.ts';
+import type { FixContext } from '../candidate.ts';
+import { mayDo, onlyRecords } from '../effects.ts';
+import { errorOf } from './handlers.ts';
 
 /**
  * Whether the function catches the error of a promise or a `throw`, and at most logs it, as in

@@ -6,19 +6,19 @@
  *
  * Any caller may do that too, so the autofix that removes a resend needs a function that nothing calls.
  */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isProcessExit } from '../../support/syntax/exits.js';
-import { declaredFunction } from '../../support/syntax/function-references.js';
-import { hasType, isFunction, isLoop } from '../../support/syntax/node-kinds.js';
-import { nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { childrenOf } from '../../support/syntax/walk.js';
-import type { FixContext, Source } from '../candidate.js';
-import { effectsOf, type Effect } from '../effects.js';
-import { isCalledOnlyByName, mayBeCalledByOtherFile, namesakesOf } from './possible-callers.js';
-import { mayConsumeIterable } from './iteration.js';
-import { managesProducer } from './producers.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isProcessExit } from '../../support/syntax/exits.ts';
+import { declaredFunction } from '../../support/syntax/function-references.ts';
+import { hasType, isFunction, isLoop } from '../../support/syntax/node-kinds.ts';
+import { nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { childrenOf } from '../../support/syntax/walk.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { effectsOf, type Effect } from '../effects.ts';
+import { isCalledOnlyByName, mayBeCalledByOtherFile, namesakesOf } from './possible-callers.ts';
+import { mayConsumeIterable } from './iteration.ts';
+import { managesProducer } from './producers.ts';
 
 const DISCARDING_EFFECTS: readonly Effect[] = ['unknown', 'record', 'write', 'exit'];
 

@@ -2,11 +2,11 @@
  * Decides whether code can throw errors that do not come from the Kafka client. A handler that swallows those
  * may be deliberate, for example to skip a malformed record.
  */
-import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
-import { isAwaited, isCalled } from '../../support/syntax/usage.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { unwrapped, wrapped } from '../../support/syntax/unwrapped.ts';
+import { isAwaited, isCalled } from '../../support/syntax/usage.ts';
 import {
   globalPathOf,
   initialiserOf,
@@ -14,13 +14,13 @@ import {
   isReassigned,
   resolved,
   variableOf,
-} from '../../support/syntax/variables.js';
-import type { FixContext } from '../candidate.js';
-import { isConsumerCallback } from './consumers.js';
-import { directOperationsAt, isPromiseCall, reaches } from '../calls.js';
-import { mayDo, onlyRecords } from '../effects.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import { acceptsMissingArguments } from '../../support/built-ins.js';
+} from '../../support/syntax/variables.ts';
+import type { FixContext } from '../candidate.ts';
+import { isConsumerCallback } from './consumers.ts';
+import { directOperationsAt, isPromiseCall, reaches } from '../calls.ts';
+import { mayDo, onlyRecords } from '../effects.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import { acceptsMissingArguments } from '../../support/built-ins.ts';
 
 /** The fields that a consumer always passes to its callback. A key, a value and headers can be null. */
 const CONSUMER_FIELDS = /^(batch|messages?|topic|partition|offset|lastOffset)$/;

@@ -5,22 +5,22 @@ import {
   enclosingFunction,
   enclosingTry,
   isInLoop,
-} from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import type { Handler } from '../../support/syntax/node-kinds.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { isMutated, isAwaited } from '../../support/syntax/usage.js';
-import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
-import { someNode } from '../../support/syntax/walk.js';
-import { DELIBERATE, SAFE, STOPS, type Applicability } from '../applicability.js';
-import { directOperationsAt, reaches } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { namesIn } from '../editing/names.js';
-import { mayDo } from '../effects.js';
-import { hasOtherFailures } from './failures.js';
-import { explainsSwallowing } from './prose.js';
+} from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import type { Handler } from '../../support/syntax/node-kinds.ts';
+import { parametersOf } from '../../support/syntax/parameters.ts';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { isMutated, isAwaited } from '../../support/syntax/usage.ts';
+import { isParameter, resolved, variableOf } from '../../support/syntax/variables.ts';
+import { someNode } from '../../support/syntax/walk.ts';
+import { DELIBERATE, SAFE, STOPS, type Applicability } from '../applicability.ts';
+import { directOperationsAt, reaches } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { namesIn } from '../editing/names.ts';
+import { mayDo } from '../effects.ts';
+import { hasOtherFailures } from './failures.ts';
+import { explainsSwallowing } from './prose.ts';
 
 /**
  * The code whose errors a handler receives: the `try` block, the promise before `.catch`, or the callee that

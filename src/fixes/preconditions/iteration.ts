@@ -3,12 +3,12 @@
  *
  *   for (const record of outbox) await producer.send(record);
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { globalPathOf, resolved, variableOf } from '../../support/syntax/variables.js';
-import type { Source } from '../candidate.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { globalPathOf, resolved, variableOf } from '../../support/syntax/variables.ts';
+import type { Source } from '../candidate.ts';
 
 const ITERATING_FUNCTIONS = /^(?:Array\.from(?:Async)?|Set|Map|Object\.(?:fromEntries|groupBy))$/;
 const ARRAY_FUNCTIONS = /^(?:Array\.(?:from|of)|Object\.(?:keys|values|entries))$/;

@@ -2,15 +2,15 @@
  * Lists the calls of a function, and what they pass. That shows which producers and records the parameters of
  * `publish(producer, record)` can hold.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { referencesTo } from '../../support/syntax/function-references.js';
-import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
-import { isCalled } from '../../support/syntax/usage.js';
-import { isReassigned, usesOf, variableOf } from '../../support/syntax/variables.js';
-import { directOperationsAt } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { isCalledOnlyByName, namesakesOf } from './possible-callers.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { referencesTo } from '../../support/syntax/function-references.ts';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { parametersOf } from '../../support/syntax/parameters.ts';
+import { isCalled } from '../../support/syntax/usage.ts';
+import { isReassigned, usesOf, variableOf } from '../../support/syntax/variables.ts';
+import { directOperationsAt } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { isCalledOnlyByName, namesakesOf } from './possible-callers.ts';
 
 /** The calls of a function. Undefined if it is used as a value, or is exported from an imported file. */
 export function allCallsOf(context: FixContext, fn: FunctionNode): TSESTree.CallExpression[] | undefined {

@@ -2,20 +2,20 @@
  * Whether a producer's settings are known to bring in no other code. A partitioner can make a send throw any
  * error, a callback can be given the producer, and `new Session({ producer })` wraps another one.
  */
-import { isClientPackage } from '../../clients/packages.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { hasType, isFunction } from '../../support/syntax/node-kinds.js';
-import { staticName } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { isClientPackage } from '../../clients/packages.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { importedFrom } from '../../support/syntax/imported-from.ts';
+import { hasType, isFunction } from '../../support/syntax/node-kinds.ts';
+import { staticName } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
 import {
   globalPathOf,
   isDeclaredAsExport,
   resolved,
   usesOf,
   variableOf,
-} from '../../support/syntax/variables.js';
-import type { Source } from '../candidate.js';
+} from '../../support/syntax/variables.ts';
+import type { Source } from '../candidate.ts';
 
 /**
  * The keys whose values are data wherever they come from, as in `'bootstrap.servers': config.brokers`. The

@@ -1,15 +1,15 @@
 /* Whether loading a module has an effect, so that a fix must keep loading it even if its import is unused. */
 import { isBuiltin } from 'node:module';
-import { isClientPackage } from '../../clients/packages.js';
-import { LIBRARIES } from '../../analysis/models/libraries/index.js';
-import { enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import { globalPathOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { parsedFiles } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
+import { isClientPackage } from '../../clients/packages.ts';
+import { LIBRARIES } from '../../analysis/models/libraries/index.ts';
+import { enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { importedFrom } from '../../support/syntax/imported-from.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import { globalPathOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { parsedFiles } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
 
 const isKnownPackage = (specifier: string): boolean =>
   isBuiltin(specifier) ||

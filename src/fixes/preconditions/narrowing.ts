@@ -8,15 +8,15 @@
  *
  * The same holds for the inferred result of a function that loses a `return`.
  */
-import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType, isAbsentValue, isLoop } from '../../support/syntax/node-kinds.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { variableOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext, Source } from '../candidate.js';
-import { isKept, namesWrittenBy, type Change } from '../editing/change.js';
-import { siblingsAfter } from '../editing/statements.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasType, isAbsentValue, isLoop } from '../../support/syntax/node-kinds.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { isKept, namesWrittenBy, type Change } from '../editing/change.ts';
+import { siblingsAfter } from '../editing/statements.ts';
 
 interface Definition {
   readonly target: TSESTree.Node;

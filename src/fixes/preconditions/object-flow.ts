@@ -5,19 +5,19 @@
  *   await publish(orders);
  *   async function publish(producer) { await producer.beginTransaction(); } // its only use
  */
-import { enclosingClass } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { declaredFunction } from '../../support/syntax/function-references.js';
-import { isAbsentValue, isFunction } from '../../support/syntax/node-kinds.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
-import { memberName } from '../../support/syntax/static-name.js';
-import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
-import { isCalled } from '../../support/syntax/usage.js';
-import { isDeclaredAsExport, usesOf, variableOf } from '../../support/syntax/variables.js';
-import type { FixContext, Source } from '../candidate.js';
-import { classFieldOf } from '../editing/fields.js';
-import { allNodesOf, referencesLike } from '../restart/references.js';
-import { allArgumentsFor, hasFixedPositions } from './known-calls.js';
+import { enclosingClass } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { declaredFunction } from '../../support/syntax/function-references.ts';
+import { isAbsentValue, isFunction } from '../../support/syntax/node-kinds.ts';
+import { parametersOf } from '../../support/syntax/parameters.ts';
+import { memberName } from '../../support/syntax/static-name.ts';
+import { unwrapped, wrapped } from '../../support/syntax/unwrapped.ts';
+import { isCalled } from '../../support/syntax/usage.ts';
+import { isDeclaredAsExport, usesOf, variableOf } from '../../support/syntax/variables.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { classFieldOf } from '../editing/fields.ts';
+import { allNodesOf, referencesLike } from '../restart/references.ts';
+import { allArgumentsFor, hasFixedPositions } from './known-calls.ts';
 
 export interface ObjectFlow {
   /**

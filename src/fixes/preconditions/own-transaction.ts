@@ -1,15 +1,15 @@
 /* Whether a send is always part of a transaction that its own function has begun. */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves } from '../../support/syntax/exits.js';
-import { isAbsentValue, isFunction, isLoop } from '../../support/syntax/node-kinds.js';
-import { rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { resolved, variableOf } from '../../support/syntax/variables.js';
-import { childrenOf } from '../../support/syntax/walk.js';
-import { directOperationsAt } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { statementsBefore } from '../editing/statements.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves } from '../../support/syntax/exits.ts';
+import { isAbsentValue, isFunction, isLoop } from '../../support/syntax/node-kinds.ts';
+import { rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { resolved, variableOf } from '../../support/syntax/variables.ts';
+import { childrenOf } from '../../support/syntax/walk.ts';
+import { directOperationsAt } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { statementsBefore } from '../editing/statements.ts';
 
 const BRANCHING = [
   T.IfStatement,

@@ -1,15 +1,15 @@
 /* Recognises the code that manages a producer by what the analysis has resolved, never by its names. */
-import { typeOf } from '../../clients/index.js';
-import { oncePer } from '../../support/memoize.js';
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { resolved, variableOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { directOperationsAt, operationsIn } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { isSameCode } from '../editing/statements.js';
+import { typeOf } from '../../clients/index.ts';
+import { oncePer } from '../../support/memoize.ts';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { resolved, variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { directOperationsAt, operationsIn } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { isSameCode } from '../editing/statements.ts';
 
 /**
  * The expressions on which a producer's method is called, and those that they are copied from: `old` and

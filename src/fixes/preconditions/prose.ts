@@ -2,9 +2,9 @@
  * What comments and messages tell their readers. This can withhold a change or add to its description; it
  * never shows that a change is safe.
  */
-import { AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
-import type { Source } from '../candidate.js';
-import { enclosingStatement } from '../editing/statements.js';
+import { AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.ts';
+import type { Source } from '../candidate.ts';
+import { enclosingStatement } from '../editing/statements.ts';
 
 /** The types of the tokens that hold the user's text. */
 const PROSE = [AST_TOKEN_TYPES.String, AST_TOKEN_TYPES.Template, AST_TOKEN_TYPES.Line, AST_TOKEN_TYPES.Block];

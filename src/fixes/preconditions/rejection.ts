@@ -2,27 +2,27 @@
  * Follows a new exception through the file, and refuses the fix if it would skip clean-up, go unhandled, or
  * make the application's own errors fatal.
  */
-import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { exitsOf } from '../../support/syntax/exits.js';
-import { declaredFunction, referencesTo } from '../../support/syntax/function-references.js';
-import { isHandler, isLoop, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { exitsOf } from '../../support/syntax/exits.ts';
+import { declaredFunction, referencesTo } from '../../support/syntax/function-references.ts';
+import { isHandler, isLoop, type FunctionNode } from '../../support/syntax/node-kinds.ts';
 import {
   discardOf,
   isChainCall,
   nextInChain,
   rejectionHandlerOf,
-} from '../../support/syntax/promise-chain.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
-import { globalPathOf, variableOf } from '../../support/syntax/variables.js';
-import { SAFE, SKIPS_WORK, STOPS, UNHANDLED, weakest, type Applicability } from '../applicability.js';
-import type { FixContext } from '../candidate.js';
-import { withBind, isGivenToConsumer } from './consumers.js';
-import { localCallee, reaches } from '../calls.js';
-import { mayDo } from '../effects.js';
-import { endsLoop, skipsCleanup } from './skipped-work.js';
-import { hasOtherFailures } from './failures.js';
-import { attemptOf } from './handlers.js';
+} from '../../support/syntax/promise-chain.ts';
+import { wrapped } from '../../support/syntax/unwrapped.ts';
+import { globalPathOf, variableOf } from '../../support/syntax/variables.ts';
+import { SAFE, SKIPS_WORK, STOPS, UNHANDLED, weakest, type Applicability } from '../applicability.ts';
+import type { FixContext } from '../candidate.ts';
+import { withBind, isGivenToConsumer } from './consumers.ts';
+import { localCallee, reaches } from '../calls.ts';
+import { mayDo } from '../effects.ts';
+import { endsLoop, skipsCleanup } from './skipped-work.ts';
+import { hasOtherFailures } from './failures.ts';
+import { attemptOf } from './handlers.ts';
 
 interface Search extends FixContext {
   /** The code can also throw errors that do not come from the client, and those propagate too. */

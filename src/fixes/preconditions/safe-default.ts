@@ -5,26 +5,26 @@
  *   if (error instanceof TransactionAbortableException) await producer.abortTransaction();
  *   else console.error(error);
  */
-import { profileOf } from '../../clients/index.js';
-import { oncePer } from '../../support/memoize.js';
-import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import { isCalled } from '../../support/syntax/usage.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { performs } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { defaultOf, fallsIntoDefault, isBareExit, type BranchNode } from '../editing/default-of.js';
-import { namesIn } from '../editing/names.js';
-import { branchBodyOf, isThrowOf, siblingsAfter, type StatementList } from '../editing/statements.js';
-import { doesOnly, effectsOf, onlyRecords, type Effect } from '../effects.js';
-import { outcomesIn } from '../verification/recovery.js';
-import { hasOtherFailures, onlyClientCallsCanThrow } from './failures.js';
-import { testsOnlyError } from './handlers.js';
-import { isGivenProducer, isUncalled } from './possible-callers.js';
-import { mayBeRefusedAsBusy } from './producers.js';
-import { announcesSurvival, isProse } from './prose.js';
+import { profileOf } from '../../clients/index.ts';
+import { oncePer } from '../../support/memoize.ts';
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import { isCalled } from '../../support/syntax/usage.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { performs } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { defaultOf, fallsIntoDefault, isBareExit, type BranchNode } from '../editing/default-of.ts';
+import { namesIn } from '../editing/names.ts';
+import { branchBodyOf, isThrowOf, siblingsAfter, type StatementList } from '../editing/statements.ts';
+import { doesOnly, effectsOf, onlyRecords, type Effect } from '../effects.ts';
+import { outcomesIn } from '../verification/recovery.ts';
+import { hasOtherFailures, onlyClientCallsCanThrow } from './failures.ts';
+import { testsOnlyError } from './handlers.ts';
+import { isGivenProducer, isUncalled } from './possible-callers.ts';
+import { mayBeRefusedAsBusy } from './producers.ts';
+import { announcesSurvival, isProse } from './prose.ts';
 
 /** The default that `--fix` may add to a handler. */
 export interface SafeDefault {

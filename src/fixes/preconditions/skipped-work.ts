@@ -1,10 +1,10 @@
 /* The work that a new exception would skip on its way out of a function. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction, isLoop } from '../../support/syntax/node-kinds.js';
-import { operationsIn, performs } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { siblingsAfter } from '../editing/statements.js';
-import { mayDo } from '../effects.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isFunction, isLoop } from '../../support/syntax/node-kinds.ts';
+import { operationsIn, performs } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { siblingsAfter } from '../editing/statements.ts';
+import { mayDo } from '../effects.ts';
 
 /** Whether code may change something outside its function, other than through the client. */
 const hasExternalEffects = (context: FixContext, code: TSESTree.Node): boolean =>

@@ -5,25 +5,25 @@
  * Some fixes are safe only if nothing calls their function, so in case of doubt a file counts as imported.
  */
 import { basename, dirname, extname, join, parse, resolve } from 'node:path';
-import { MAX_INDEXED_FILES, MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
-import { codeFilesBelow } from '../../analysis/project/code-files.js';
-import { scanFile } from '../../analysis/project/file-scan.js';
-import { loadLibrary } from '../../analysis/project/load-library.js';
-import { perSnapshot } from '../../analysis/project/snapshot.js';
-import { foldersUpTo, isFile, isInside, readSource } from '../../analysis/project/file-system.js';
-import { stringsOf } from '../../analysis/project/resolution/config-file.js';
+import { MAX_INDEXED_FILES, MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.ts';
+import { codeFilesBelow } from '../../analysis/project/code-files.ts';
+import { scanFile } from '../../analysis/project/file-scan.ts';
+import { loadLibrary } from '../../analysis/project/load-library.ts';
+import { perSnapshot } from '../../analysis/project/snapshot.ts';
+import { foldersUpTo, isFile, isInside, readSource } from '../../analysis/project/file-system.ts';
+import { stringsOf } from '../../analysis/project/resolution/config-file.ts';
 import {
   dependenciesIn,
   manifestIn,
   packageFolderOf,
   runTimeDependenciesIn,
   splitSpecifier,
-} from '../../analysis/project/resolution/manifest.js';
-import { resolveSpecifier } from '../../analysis/project/resolution/resolver.js';
-import { findInPackage } from '../../analysis/project/resolution/source-paths.js';
-import { withoutCommentLines } from '../../analysis/project/scan.js';
-import { importedFiles } from '../../analysis/project/source-files.js';
-import type { FileLocation } from '../target.js';
+} from '../../analysis/project/resolution/manifest.ts';
+import { resolveSpecifier } from '../../analysis/project/resolution/resolver.ts';
+import { findInPackage } from '../../analysis/project/resolution/source-paths.ts';
+import { withoutCommentLines } from '../../analysis/project/scan.ts';
+import { importedFiles } from '../../analysis/project/source-files.ts';
+import type { FileLocation } from '../target.ts';
 
 const SOURCE_FILE = /(?<!\.d)\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/; // but not `.d.ts`
 const GENERATED = /^(?:dist|coverage|\.git|\.yarn|\.pnp\..*)$/;

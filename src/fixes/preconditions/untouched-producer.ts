@@ -5,18 +5,18 @@
  *   withDeadline({ producer, ms: 30 });
  *   kafka.producer({ transactionalId, ...options }); // may have a partitioner that throws
  */
-import { isClientPackage } from '../../clients/packages.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { declaredFunction } from '../../support/syntax/function-references.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { hasType, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { isMutated } from '../../support/syntax/usage.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import type { FixContext, Source } from '../candidate.js';
-import { baseOf } from '../restart/references.js';
-import { isKnownSetting } from './known-settings.js';
-import { flowOf } from './object-flow.js';
+import { isClientPackage } from '../../clients/packages.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { declaredFunction } from '../../support/syntax/function-references.ts';
+import { importedFrom } from '../../support/syntax/imported-from.ts';
+import { hasType, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { isMutated } from '../../support/syntax/usage.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { baseOf } from '../restart/references.ts';
+import { isKnownSetting } from './known-settings.ts';
+import { flowOf } from './object-flow.ts';
 
 /** Whether this file gives an object to unknown code, or replaces one of its members. */
 export const isLentOrPatched = (context: FixContext, object: TSESTree.Node): boolean =>

@@ -7,12 +7,12 @@
  *     throw error; // added
  *   }
  */
-import type { Candidate, FixContext } from '../candidate.js';
-import { replaced } from '../editing/change.js';
-import { defaultOf, isBareExit, linesOf } from '../editing/default-of.js';
-import { indentAt, layoutOf } from '../editing/layout.js';
-import { safeDefaultOf } from '../preconditions/safe-default.js';
-import { statementListOf } from '../editing/statements.js';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { replaced } from '../editing/change.ts';
+import { defaultOf, isBareExit, linesOf } from '../editing/default-of.ts';
+import { indentAt, layoutOf } from '../editing/layout.ts';
+import { safeDefaultOf } from '../preconditions/safe-default.ts';
+import { statementListOf } from '../editing/statements.ts';
 
 export function addedDefault(context: FixContext): Candidate<'makeDefault' | 'rethrow'>[] {
   const { sourceCode } = context;

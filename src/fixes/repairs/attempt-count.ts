@@ -1,19 +1,19 @@
 /* How often a retry loop runs: whether at least once, and whether at most a constant number of times. */
-import { constantOf } from '../../support/syntax/constants.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isAbsentValue, type LoopNode } from '../../support/syntax/node-kinds.js';
-import { memberName } from '../../support/syntax/static-name.js';
-import { isMutated, isWritten } from '../../support/syntax/usage.js';
-import { isDeclaredAsExport, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
-import { ENTERS_LOOP, NEEDS_REVIEW, SAFE, weakest, type Applicability } from '../applicability.js';
-import { definitionOf } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { isKept, type Change } from '../editing/change.js';
-import { isRising, limitsIn, stepsIn } from '../editing/counters.js';
-import { classFieldOf } from '../editing/fields.js';
-import { conditionsOf, isLoopVariable } from '../editing/loops.js';
-import { statementListOf } from '../editing/statements.js';
-import type { RetryLoop } from './retry-loop.js';
+import { constantOf } from '../../support/syntax/constants.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isAbsentValue, type LoopNode } from '../../support/syntax/node-kinds.ts';
+import { memberName } from '../../support/syntax/static-name.ts';
+import { isMutated, isWritten } from '../../support/syntax/usage.ts';
+import { isDeclaredAsExport, resolved, usesOf, variableOf } from '../../support/syntax/variables.ts';
+import { ENTERS_LOOP, NEEDS_REVIEW, SAFE, weakest, type Applicability } from '../applicability.ts';
+import { definitionOf } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { isKept, type Change } from '../editing/change.ts';
+import { isRising, limitsIn, stepsIn } from '../editing/counters.ts';
+import { classFieldOf } from '../editing/fields.ts';
+import { conditionsOf, isLoopVariable } from '../editing/loops.ts';
+import { statementListOf } from '../editing/statements.ts';
+import type { RetryLoop } from './retry-loop.ts';
 
 /** The length of an array literal that nothing changes, such as a list of delays. */
 export function lengthOf(source: Source, expression: TSESTree.Node): number | undefined {

@@ -4,16 +4,16 @@
  *
  *   try { await tx.abort(); } catch (error) { if (isAbortable(error)) await tx.abort(); }
  */
-import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
-import { isHandler, type Handler } from '../../support/syntax/node-kinds.js';
-import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { NEEDS_REVIEW } from '../applicability.js';
-import { limited, named, type Candidate, type FixContext, type Source } from '../candidate.js';
-import { isKept, type Change } from '../editing/change.js';
-import { withoutHandler } from '../editing/removal.js';
-import { safetyOfPropagating } from '../preconditions/handlers.js';
-import { finished, type Repair } from './repair.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.ts';
+import { isHandler, type Handler } from '../../support/syntax/node-kinds.ts';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { NEEDS_REVIEW } from '../applicability.ts';
+import { limited, named, type Candidate, type FixContext, type Source } from '../candidate.ts';
+import { isKept, type Change } from '../editing/change.ts';
+import { withoutHandler } from '../editing/removal.ts';
+import { safetyOfPropagating } from '../preconditions/handlers.ts';
+import { finished, type Repair } from './repair.ts';
 
 export type RemovalIds = 'removeBranch' | 'removeCatch';
 

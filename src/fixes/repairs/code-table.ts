@@ -2,12 +2,12 @@
  * Corrects the name of a client's table of error codes, as in `ErrorCode.ERR__FENCED` for
  * `ErrorCodes.ERR__FENCED`.
  */
-import { membersOf, type ClientId } from '../../clients/index.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
-import { variableOf } from '../../support/syntax/variables.js';
-import type { FixContext, Source, Unnamed } from '../candidate.js';
-import { replaced, type Edit } from '../editing/change.js';
+import { membersOf, type ClientId } from '../../clients/index.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { lastNameOf } from '../../support/syntax/static-name.ts';
+import { variableOf } from '../../support/syntax/variables.ts';
+import type { FixContext, Source, Unnamed } from '../candidate.ts';
+import { replaced, type Edit } from '../editing/change.ts';
 
 export function withRealTable({ finding, sourceCode }: FixContext): Unnamed[] {
   const constant = finding.quoted?.['spelling']?.split('.').at(-1);

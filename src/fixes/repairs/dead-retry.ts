@@ -1,12 +1,12 @@
 /* Removes a retry that cannot run, because the test before it is never true. */
-import type { Decision } from '../../analysis/result.js';
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { directOperationsAt } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { decided, withoutTest, type Removal } from '../editing/dead-branch.js';
-import { doesOnly } from '../effects.js';
-import type { Repair } from './repair.js';
+import type { Decision } from '../../analysis/result.ts';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { directOperationsAt } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { decided, withoutTest, type Removal } from '../editing/dead-branch.ts';
+import { doesOnly } from '../effects.ts';
+import type { Repair } from './repair.ts';
 
 /** The truth value that a condition has for every error that reaches it. */
 function truthOf(node: TSESTree.Node, decisions: readonly Decision[]): boolean | undefined {

@@ -1,15 +1,15 @@
 /* Sends unknown errors to the recovery that a handler has for other errors. */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { isFunction, isHandler, isLoop, isText, type Handler } from '../../support/syntax/node-kinds.js';
-import { resolved, usesOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { SAFE } from '../applicability.js';
-import type { FixContext, Source, Unnamed } from '../candidate.js';
-import { inserted, replaced, type Change } from '../editing/change.js';
-import { defaultOf, isBareExit, linesOf, type BranchNode } from '../editing/default-of.js';
-import { indentAt, layoutOf } from '../editing/layout.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { isFunction, isHandler, isLoop, isText, type Handler } from '../../support/syntax/node-kinds.ts';
+import { resolved, usesOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { SAFE } from '../applicability.ts';
+import type { FixContext, Source, Unnamed } from '../candidate.ts';
+import { inserted, replaced, type Change } from '../editing/change.ts';
+import { defaultOf, isBareExit, linesOf, type BranchNode } from '../editing/default-of.ts';
+import { indentAt, layoutOf } from '../editing/layout.ts';
 import {
   endOfLineComments,
   isSameCode,
@@ -18,16 +18,16 @@ import {
   removedWithLine,
   siblingsAfter,
   type StatementList,
-} from '../editing/statements.js';
-import { doesOnly, onlyRecords, PASSIVE } from '../effects.js';
-import { mayResend } from '../preconditions/after-abort.js';
-import { errorOf, passesWorkOn } from '../preconditions/handlers.js';
-import { safeDefaultOf } from '../preconditions/safe-default.js';
-import { forced } from './forced-test.js';
-import { guardedRecoveriesOf, type GuardedRecovery } from './guarded-recoveries.js';
-import { canForce } from './forcible-tests.js';
-import { finished, type Repair } from './repair.js';
-import { safetyAsDefault } from './safety-as-default.js';
+} from '../editing/statements.ts';
+import { doesOnly, onlyRecords, PASSIVE } from '../effects.ts';
+import { mayResend } from '../preconditions/after-abort.ts';
+import { errorOf, passesWorkOn } from '../preconditions/handlers.ts';
+import { safeDefaultOf } from '../preconditions/safe-default.ts';
+import { forced } from './forced-test.ts';
+import { guardedRecoveriesOf, type GuardedRecovery } from './guarded-recoveries.ts';
+import { canForce } from './forcible-tests.ts';
+import { finished, type Repair } from './repair.ts';
+import { safetyAsDefault } from './safety-as-default.ts';
 
 /** The most candidates to verify for branches that are not known to be the recovery. */
 const MAX_GUESSES = 4;

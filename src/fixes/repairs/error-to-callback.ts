@@ -6,17 +6,17 @@
  *       done(null); // becomes done(error)
  *     });
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isAbsentValue, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
-import { variableOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { DELIBERATE, SAFE } from '../applicability.js';
-import { isPromiseCall } from '../calls.js';
-import type { FixContext, Source, Unnamed } from '../candidate.js';
-import { inserted, replaced } from '../editing/change.js';
-import { lastExpression } from '../editing/statements.js';
-import { explainsSwallowing } from '../preconditions/prose.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isAbsentValue, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { parametersOf } from '../../support/syntax/parameters.ts';
+import { variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { DELIBERATE, SAFE } from '../applicability.ts';
+import { isPromiseCall } from '../calls.ts';
+import type { FixContext, Source, Unnamed } from '../candidate.ts';
+import { inserted, replaced } from '../editing/change.ts';
+import { lastExpression } from '../editing/statements.ts';
+import { explainsSwallowing } from '../preconditions/prose.ts';
 
 export function errorToCallback({ sourceCode, target }: FixContext, fn: FunctionNode): Unnamed[] {
   const [error] = parametersOf(fn);

@@ -1,28 +1,28 @@
 /* Removes a second send or abort from a handler, and replaces it with what would happen if it failed too. */
-import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { exitsOf } from '../../support/syntax/exits.js';
-import { declaredFunction } from '../../support/syntax/function-references.js';
-import { isFunction, isHandler, type Handler } from '../../support/syntax/node-kinds.js';
+import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { exitsOf } from '../../support/syntax/exits.ts';
+import { declaredFunction } from '../../support/syntax/function-references.ts';
+import { isFunction, isHandler, type Handler } from '../../support/syntax/node-kinds.ts';
 import {
   discardOf,
   isChainCall,
   nextInChain,
   rejectionHandlerOf,
-} from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { assigneeOf, isCalled, isWritten } from '../../support/syntax/usage.js';
-import { globalPathOf, isParameter, usesOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext } from '../candidate.js';
-import { mayLogAbortError } from '../editing/abort-guard.js';
-import { replaced, type Edit } from '../editing/change.js';
-import { limitsIn } from '../editing/counters.js';
-import { isTested } from '../editing/dead-branch.js';
-import { layoutOf } from '../editing/layout.js';
-import { namedErrorOf, substituted } from '../editing/names.js';
-import { inlined } from '../editing/inlined.js';
-import { deleted, hoisted } from '../editing/removal.js';
+} from '../../support/syntax/promise-chain.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { assigneeOf, isCalled, isWritten } from '../../support/syntax/usage.ts';
+import { globalPathOf, isParameter, usesOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext } from '../candidate.ts';
+import { mayLogAbortError } from '../editing/abort-guard.ts';
+import { replaced, type Edit } from '../editing/change.ts';
+import { limitsIn } from '../editing/counters.ts';
+import { isTested } from '../editing/dead-branch.ts';
+import { layoutOf } from '../editing/layout.ts';
+import { namedErrorOf, substituted } from '../editing/names.ts';
+import { inlined } from '../editing/inlined.ts';
+import { deleted, hoisted } from '../editing/removal.ts';
 import {
   awaitingStatement,
   enclosingStatement,
@@ -30,15 +30,15 @@ import {
   onlyExpression,
   statementsBefore,
   type StatementList,
-} from '../editing/statements.js';
-import { directOperationsAt, localCallee, operationsIn } from '../calls.js';
-import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
-import { hasOtherFailures } from '../preconditions/failures.js';
-import { alwaysThrows, attemptOf, errorOf, errorStyleOf } from '../preconditions/handlers.js';
-import { forced, forcedGuard, prefersForcedGuard } from './forced-test.js';
-import { canForce, isLocal } from './forcible-tests.js';
-import type { Repair } from './repair.js';
-import { canThrow } from './repair-safety.js';
+} from '../editing/statements.ts';
+import { directOperationsAt, localCallee, operationsIn } from '../calls.ts';
+import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.ts';
+import { hasOtherFailures } from '../preconditions/failures.ts';
+import { alwaysThrows, attemptOf, errorOf, errorStyleOf } from '../preconditions/handlers.ts';
+import { forced, forcedGuard, prefersForcedGuard } from './forced-test.ts';
+import { canForce, isLocal } from './forcible-tests.ts';
+import type { Repair } from './repair.ts';
+import { canThrow } from './repair-safety.ts';
 
 /**
  * Whether the body of the second call's error handler, which only logs, would add nothing.

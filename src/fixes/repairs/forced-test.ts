@@ -1,23 +1,23 @@
 /* Replaces a test in a handler with `true` or `false`. The simplifier then removes the dead branch. */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import type { Handler } from '../../support/syntax/node-kinds.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import { SAFE, safeIf } from '../applicability.js';
-import type { FixContext } from '../candidate.js';
-import { replaced, spanOf, type Change, type Edit } from '../editing/change.js';
-import { decided, withoutTest } from '../editing/dead-branch.js';
-import { deleted } from '../editing/removal.js';
-import { isRethrow, removedWithLine, statementsAfter, statementsBefore } from '../editing/statements.js';
-import { isCertainResponse } from '../preconditions/after-abort.js';
-import { operationsIn } from '../calls.js';
-import { doesOnly, PASSIVE } from '../effects.js';
-import { attemptOf, caughtNameOf, errorOf } from '../preconditions/handlers.js';
-import { statementsOfDefault } from '../simplifier/switches.js';
-import { canForce } from './forcible-tests.js';
-import type { Repair } from './repair.js';
-import { canThrow } from './repair-safety.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import type { Handler } from '../../support/syntax/node-kinds.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import { SAFE, safeIf } from '../applicability.ts';
+import type { FixContext } from '../candidate.ts';
+import { replaced, spanOf, type Change, type Edit } from '../editing/change.ts';
+import { decided, withoutTest } from '../editing/dead-branch.ts';
+import { deleted } from '../editing/removal.ts';
+import { isRethrow, removedWithLine, statementsAfter, statementsBefore } from '../editing/statements.ts';
+import { isCertainResponse } from '../preconditions/after-abort.ts';
+import { operationsIn } from '../calls.ts';
+import { doesOnly, PASSIVE } from '../effects.ts';
+import { attemptOf, caughtNameOf, errorOf } from '../preconditions/handlers.ts';
+import { statementsOfDefault } from '../simplifier/switches.ts';
+import { canForce } from './forcible-tests.ts';
+import type { Repair } from './repair.ts';
+import { canThrow } from './repair-safety.ts';
 
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
 

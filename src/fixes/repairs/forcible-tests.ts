@@ -1,11 +1,11 @@
 /* Decides whether a repair may replace a test, such as `++attempts > 3`, with `true` or `false`. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { variableOf } from '../../support/syntax/variables.js';
-import { childrenOf } from '../../support/syntax/walk.js';
-import type { FixContext, Source } from '../candidate.js';
-import { doesOnly } from '../effects.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { variableOf } from '../../support/syntax/variables.ts';
+import { childrenOf } from '../../support/syntax/walk.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { doesOnly } from '../effects.ts';
 
 /**
  * Whether a condition can be replaced by a constant. It may count the attempts, but must do nothing else.

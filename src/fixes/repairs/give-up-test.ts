@@ -5,19 +5,19 @@
  *   do { … } while (Date.now() < deadline);
  *   if (Date.now() >= deadline) process.exit(1);
  */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves } from '../../support/syntax/exits.js';
-import { isHandler, isLoop } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { resolved, usesOf } from '../../support/syntax/variables.js';
-import { childrenOf, nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext, Source } from '../candidate.js';
-import { isKept, type Change } from '../editing/change.js';
-import { isTested } from '../editing/dead-branch.js';
-import { conditionsOf } from '../editing/loops.js';
-import { errorOf } from '../preconditions/handlers.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves } from '../../support/syntax/exits.ts';
+import { isHandler, isLoop } from '../../support/syntax/node-kinds.ts';
+import { lastNameOf } from '../../support/syntax/static-name.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { resolved, usesOf } from '../../support/syntax/variables.ts';
+import { childrenOf, nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { isKept, type Change } from '../editing/change.ts';
+import { isTested } from '../editing/dead-branch.ts';
+import { conditionsOf } from '../editing/loops.ts';
+import { errorOf } from '../preconditions/handlers.ts';
 
 /** The conditions in some code, split at `&&`, `||` and `!`. */
 const testsIn = (source: Source, code: TSESTree.Node): TSESTree.Node[] =>

@@ -1,18 +1,18 @@
 /* Finds the branches of a handler that the errors of a finding miss, and that may be its recovery. */
-import type { Finding } from '../../analysis/result.js';
-import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves } from '../../support/syntax/exits.js';
-import { isHandler, type Handler } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
-import { isParameter, variableOf } from '../../support/syntax/variables.js';
-import { reaches } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import type { BranchNode } from '../editing/default-of.js';
-import { branchBodyOf, siblingsAfter, type StatementList } from '../editing/statements.js';
-import { doesOnly, mayDo, PASSIVE } from '../effects.js';
-import { caughtNameOf, testsOnlyError } from '../preconditions/handlers.js';
+import type { Finding } from '../../analysis/result.ts';
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves } from '../../support/syntax/exits.ts';
+import { isHandler, type Handler } from '../../support/syntax/node-kinds.ts';
+import { lastNameOf } from '../../support/syntax/static-name.ts';
+import { wrapped } from '../../support/syntax/unwrapped.ts';
+import { isParameter, variableOf } from '../../support/syntax/variables.ts';
+import { reaches } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import type { BranchNode } from '../editing/default-of.ts';
+import { branchBodyOf, siblingsAfter, type StatementList } from '../editing/statements.ts';
+import { doesOnly, mayDo, PASSIVE } from '../effects.ts';
+import { caughtNameOf, testsOnlyError } from '../preconditions/handlers.ts';
 
 export interface GuardedRecovery {
   /** The handler that has the branch, or a function that it calls. */

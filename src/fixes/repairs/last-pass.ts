@@ -5,21 +5,21 @@
  *   do error = await tx.send(record).then(() => null, (e) => e); while (error && ++attempts < 3);
  *   while (tx.isActive()) await tx.abort().catch(log);
  */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { LoopNode } from '../../support/syntax/node-kinds.js';
-import { rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { isMutated, isWritten } from '../../support/syntax/usage.js';
-import { usesOf, variableOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext } from '../candidate.js';
-import { limitsIn, stepsIn } from '../editing/counters.js';
-import { alwaysEnds, entryConditionsOf, loopHeadOf, singlePass } from '../editing/loops.js';
-import { statementsAfter } from '../editing/statements.js';
-import { doesOnly, PASSIVE } from '../effects.js';
-import { forced } from './forced-test.js';
-import { canForce } from './forcible-tests.js';
-import type { Repair } from './repair.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { LoopNode } from '../../support/syntax/node-kinds.ts';
+import { rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { isMutated, isWritten } from '../../support/syntax/usage.ts';
+import { usesOf, variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext } from '../candidate.ts';
+import { limitsIn, stepsIn } from '../editing/counters.ts';
+import { alwaysEnds, entryConditionsOf, loopHeadOf, singlePass } from '../editing/loops.ts';
+import { statementsAfter } from '../editing/statements.ts';
+import { doesOnly, PASSIVE } from '../effects.ts';
+import { forced } from './forced-test.ts';
+import { canForce } from './forcible-tests.ts';
+import type { Repair } from './repair.ts';
 
 /** Whether a loop does nothing but abort, and always the same transaction. */
 function onlyAborts(context: FixContext, loop: LoopNode): boolean {

@@ -7,20 +7,20 @@
  *
  * Its errors then take the path of every other failed abort.
  */
-import { isClientPackage } from '../../clients/packages.js';
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { exitsOf } from '../../support/syntax/exits.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { isHandler } from '../../support/syntax/node-kinds.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { functionOf } from '../calls.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { withoutTest } from '../editing/dead-branch.js';
-import { doesOnly, LOG_LEVELS, mayDo } from '../effects.js';
-import { callsApplication } from '../preconditions/application-calls.js';
-import { branchRemovals, type RemovalIds } from './branch-removals.js';
+import { isClientPackage } from '../../clients/packages.ts';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { exitsOf } from '../../support/syntax/exits.ts';
+import { importedFrom } from '../../support/syntax/imported-from.ts';
+import { isHandler } from '../../support/syntax/node-kinds.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { functionOf } from '../calls.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { withoutTest } from '../editing/dead-branch.ts';
+import { doesOnly, LOG_LEVELS, mayDo } from '../effects.ts';
+import { callsApplication } from '../preconditions/application-calls.ts';
+import { branchRemovals, type RemovalIds } from './branch-removals.ts';
 
 /** Whether a branch that may run does more than log, wait and abort again. */
 function hasOtherWork(context: FixContext, branch: readonly TSESTree.Node[]): boolean {

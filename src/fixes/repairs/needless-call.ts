@@ -1,16 +1,16 @@
 /* Deletes a repeated call whose outcome the program does not need, so that nothing takes its place. */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
-import { declaredFunction } from '../../support/syntax/function-references.js';
-import { rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext } from '../candidate.js';
-import { removed } from '../editing/change.js';
-import { deleted } from '../editing/removal.js';
-import { enclosingStatement, isSameCode, statementsBefore } from '../editing/statements.js';
-import { doesOnly } from '../effects.js';
-import type { Repair } from './repair.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.ts';
+import { declaredFunction } from '../../support/syntax/function-references.ts';
+import { rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext } from '../candidate.ts';
+import { removed } from '../editing/change.ts';
+import { deleted } from '../editing/removal.ts';
+import { enclosingStatement, isSameCode, statementsBefore } from '../editing/statements.ts';
+import { doesOnly } from '../effects.ts';
+import type { Repair } from './repair.ts';
 
 /**
  * Deletes an abort that a test of the first one's result leads to:

@@ -4,20 +4,20 @@
  *   catch (error) { isBroken = isFenced(error); throw error; }
  *   finally { await (isBroken ? pool.destroy(producer) : pool.release(producer)); }
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isHandler } from '../../support/syntax/node-kinds.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext, Unnamed } from '../candidate.js';
-import { isTested } from '../editing/dead-branch.js';
-import { enclosingStatement } from '../editing/statements.js';
-import { doesOnly } from '../effects.js';
-import { mayResend } from '../preconditions/after-abort.js';
-import { caughtNameOf, testsOnlyError } from '../preconditions/handlers.js';
-import { forced } from './forced-test.js';
-import { isLocal } from './forcible-tests.js';
-import { finished } from './repair.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isHandler } from '../../support/syntax/node-kinds.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext, Unnamed } from '../candidate.ts';
+import { isTested } from '../editing/dead-branch.ts';
+import { enclosingStatement } from '../editing/statements.ts';
+import { doesOnly } from '../effects.ts';
+import { mayResend } from '../preconditions/after-abort.ts';
+import { caughtNameOf, testsOnlyError } from '../preconditions/handlers.ts';
+import { forced } from './forced-test.ts';
+import { isLocal } from './forcible-tests.ts';
+import { finished } from './repair.ts';
 
 export function withRecoveryFlag(context: FixContext): Unnamed[] {
   const { sourceCode, finding } = context;

@@ -1,19 +1,19 @@
 /* Decides whether a retry helper can go without changing a run in which nothing fails. */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { exitsOf } from '../../support/syntax/exits.js';
-import { declaredFunction } from '../../support/syntax/function-references.js';
-import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
-import { chainEnd, isChainCall, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { globalPathOf, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext, Source } from '../candidate.js';
-import { awaitingStatement } from '../editing/statements.js';
-import { parsedFiles } from '../calls.js';
-import { doesOnly, effectsOf } from '../effects.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { exitsOf } from '../../support/syntax/exits.ts';
+import { declaredFunction } from '../../support/syntax/function-references.ts';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { parametersOf } from '../../support/syntax/parameters.ts';
+import { chainEnd, isChainCall, rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { globalPathOf, resolved, usesOf, variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { awaitingStatement } from '../editing/statements.ts';
+import { parsedFiles } from '../calls.ts';
+import { doesOnly, effectsOf } from '../effects.ts';
 
 const isResultUsed = (call: TSESTree.CallExpression): boolean =>
   awaitingStatement(chainEnd(call))?.type !== T.ExpressionStatement;

@@ -1,18 +1,18 @@
 /* The risks of removing a retry or a branch. Each one rules out an autofix, or any fix. */
-import { enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { exitsOf } from '../../support/syntax/exits.js';
-import { isLoop, type Handler } from '../../support/syntax/node-kinds.js';
-import { NEEDS_REVIEW, SAFE, STOPS, weakest, type Applicability } from '../applicability.js';
-import type { FixContext } from '../candidate.js';
-import { nodesTouchedBy } from '../editing/affected.js';
-import { isKept, type Change } from '../editing/change.js';
-import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
-import { orphansComment } from '../preconditions/comments.js';
-import { awaitsUnknownCode } from '../preconditions/failures.js';
-import { announcesRetry, isProse } from '../preconditions/prose.js';
-import { outcomesIn } from '../verification/recovery.js';
-import { safetyOfEntering } from './attempt-count.js';
+import { enclosingTry } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { exitsOf } from '../../support/syntax/exits.ts';
+import { isLoop, type Handler } from '../../support/syntax/node-kinds.ts';
+import { NEEDS_REVIEW, SAFE, STOPS, weakest, type Applicability } from '../applicability.ts';
+import type { FixContext } from '../candidate.ts';
+import { nodesTouchedBy } from '../editing/affected.ts';
+import { isKept, type Change } from '../editing/change.ts';
+import { enclosingStatement, siblingsAfter } from '../editing/statements.ts';
+import { orphansComment } from '../preconditions/comments.ts';
+import { awaitsUnknownCode } from '../preconditions/failures.ts';
+import { announcesRetry, isProse } from '../preconditions/prose.ts';
+import { outcomesIn } from '../verification/recovery.ts';
+import { safetyOfEntering } from './attempt-count.ts';
 
 /** Judges removing a loop but keeping its body, which then runs even where the loop ran zero times. */
 export function safetyOfRemovedLoops(context: FixContext, change: Change): Applicability {

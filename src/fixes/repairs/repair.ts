@@ -3,19 +3,19 @@
  * in place of a second send. It often leaves useless code behind, as in `catch (error) { throw error; }`,
  * which the simplifier removes here.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import { SAFE, safeIf, weakest } from '../applicability.js';
-import { meetsConditions } from '../autofixes.js';
-import { isSafeDeletion } from '../deletion-gate.js';
-import type { FixContext, Source, Unnamed } from '../candidate.js';
-import { nodesTouchedBy, statementsDeletedBy } from '../editing/affected.js';
-import { ChangedText, isKept, type Change } from '../editing/change.js';
-import { inlineCounter } from '../simplifier/constants.js';
-import { DELETIONS, REWRITES } from '../simplifier/rewrites.js';
-import { simplified } from '../simplifier/simplified.js';
-import { leavesGiveUpTest } from './give-up-test.js';
-import { outdatesProse, safetyOfRemovedLoops } from './repair-safety.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import { SAFE, safeIf, weakest } from '../applicability.ts';
+import { meetsConditions } from '../autofixes.ts';
+import { isSafeDeletion } from '../deletion-gate.ts';
+import type { FixContext, Source, Unnamed } from '../candidate.ts';
+import { nodesTouchedBy, statementsDeletedBy } from '../editing/affected.ts';
+import { ChangedText, isKept, type Change } from '../editing/change.ts';
+import { inlineCounter } from '../simplifier/constants.ts';
+import { DELETIONS, REWRITES } from '../simplifier/rewrites.ts';
+import { simplified } from '../simplifier/simplified.ts';
+import { leavesGiveUpTest } from './give-up-test.ts';
+import { outdatesProse, safetyOfRemovedLoops } from './repair-safety.ts';
 
 /** An edit that follows from the path of a finding, before it is simplified. */
 export interface Repair extends Unnamed {

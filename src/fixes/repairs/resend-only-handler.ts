@@ -6,23 +6,23 @@
  * Without its resend it would swallow the timeout, and the transaction would be committed without the record.
  * So the same fix lets every error propagate.
  */
-import { breaksOnFailedSend } from '../../clients/derived-facts.js';
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { exitsOf } from '../../support/syntax/exits.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { weakest } from '../applicability.js';
-import { directOperationsAt } from '../calls.js';
-import type { FixContext, Unnamed } from '../candidate.js';
-import type { Change } from '../editing/change.js';
-import { withoutHandler } from '../editing/removal.js';
-import { thrownAt } from '../editing/rethrow.js';
-import { appended } from '../editing/statements.js';
-import { doesOnly, mayDo } from '../effects.js';
-import { safetyOfPropagating } from '../preconditions/handlers.js';
-import { forcedGuard } from './forced-test.js';
-import { finished } from './repair.js';
-import { safetyOfSingleAttempt } from './repair-safety.js';
+import { breaksOnFailedSend } from '../../clients/derived-facts.ts';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { exitsOf } from '../../support/syntax/exits.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { weakest } from '../applicability.ts';
+import { directOperationsAt } from '../calls.ts';
+import type { FixContext, Unnamed } from '../candidate.ts';
+import type { Change } from '../editing/change.ts';
+import { withoutHandler } from '../editing/removal.ts';
+import { thrownAt } from '../editing/rethrow.ts';
+import { appended } from '../editing/statements.ts';
+import { doesOnly, mayDo } from '../effects.ts';
+import { safetyOfPropagating } from '../preconditions/handlers.ts';
+import { forcedGuard } from './forced-test.ts';
+import { finished } from './repair.ts';
+import { safetyOfSingleAttempt } from './repair-safety.ts';
 
 function onlyResendsAndLogs(context: FixContext, handler: TSESTree.CatchClause): boolean {
   const { sourceCode, finding } = context;

@@ -1,17 +1,17 @@
 /* Finds the parts of a retry loop: its counters, its limits, and the code that gives up after it. */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
-import type { LoopNode } from '../../support/syntax/node-kinds.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import { limitsIn, stepsIn } from '../editing/counters.js';
-import { alwaysEnds, conditionsOf, entryConditionsOf, loopHeadOf } from '../editing/loops.js';
-import { flagFalsifying } from '../editing/flags.js';
-import { branchBodyOf, siblingsAfter, statementsAfter, type StatementList } from '../editing/statements.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.ts';
+import type { LoopNode } from '../../support/syntax/node-kinds.ts';
+import { wrapped } from '../../support/syntax/unwrapped.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import { limitsIn, stepsIn } from '../editing/counters.ts';
+import { alwaysEnds, conditionsOf, entryConditionsOf, loopHeadOf } from '../editing/loops.ts';
+import { flagFalsifying } from '../editing/flags.ts';
+import { branchBodyOf, siblingsAfter, statementsAfter, type StatementList } from '../editing/statements.ts';
 
 /** The code after a loop that runs only if every attempt has failed, such as `if (!sent) throw lastError`. */
 export interface LoopEnding {

@@ -1,9 +1,9 @@
 /* When the recovery of a handler must not run for every error, and not only for those that it lists. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves } from '../../support/syntax/exits.js';
-import type { Handler } from '../../support/syntax/node-kinds.js';
-import { isMutated } from '../../support/syntax/usage.js';
-import { nodesIn } from '../../support/syntax/walk.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves } from '../../support/syntax/exits.ts';
+import type { Handler } from '../../support/syntax/node-kinds.ts';
+import { isMutated } from '../../support/syntax/usage.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
 import {
   CLOSES_IN_USE,
   LOSES_RECOVERY,
@@ -11,16 +11,16 @@ import {
   SAFE,
   STOPS,
   type Applicability,
-} from '../applicability.js';
-import type { FixContext, Unnamed } from '../candidate.js';
-import { statementsBefore, type StatementList } from '../editing/statements.js';
-import { operationsIn, performs } from '../calls.js';
-import { doesOnly, mayDo, PASSIVE } from '../effects.js';
-import { hasOtherFailures } from '../preconditions/failures.js';
-import { attemptOf, passesWorkOn } from '../preconditions/handlers.js';
-import { mayBeRefusedAsBusy } from '../preconditions/producers.js';
-import { errorOutcomesOf, outcomesIn } from '../verification/recovery.js';
-import { findingsOfHandler } from './guarded-recoveries.js';
+} from '../applicability.ts';
+import type { FixContext, Unnamed } from '../candidate.ts';
+import { statementsBefore, type StatementList } from '../editing/statements.ts';
+import { operationsIn, performs } from '../calls.ts';
+import { doesOnly, mayDo, PASSIVE } from '../effects.ts';
+import { hasOtherFailures } from '../preconditions/failures.ts';
+import { attemptOf, passesWorkOn } from '../preconditions/handlers.ts';
+import { mayBeRefusedAsBusy } from '../preconditions/producers.ts';
+import { errorOutcomesOf, outcomesIn } from '../verification/recovery.ts';
+import { findingsOfHandler } from './guarded-recoveries.ts';
 
 /** Whether the producer is replaced after some error of the calls that reach the handler. */
 const isEverReplaced = (context: FixContext): boolean =>

@@ -1,23 +1,23 @@
 /* Removes a retry loop. Its body runs once, and a failure is handled as that of the last attempt was. */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
-import type { LoopNode } from '../../support/syntax/node-kinds.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
-import type { FixContext, Source } from '../candidate.js';
-import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
-import { indentAt, layoutOf, moved } from '../editing/layout.js';
-import { loopHeadOf, singlePass } from '../editing/loops.js';
-import { namedErrorOf, substituted } from '../editing/names.js';
-import { endBefore, innerIndent, isThrowOf, statementListOf } from '../editing/statements.js';
-import { doesOnly } from '../effects.js';
-import { testsOnlyError } from '../preconditions/handlers.js';
-import { hasConstantAttempts } from './attempt-count.js';
-import { forced, forcedGuard, prefersForcedGuard } from './forced-test.js';
-import { asLastPass } from './last-pass.js';
-import { canForce } from './forcible-tests.js';
-import type { Repair } from './repair.js';
-import { canThrow } from './repair-safety.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.ts';
+import type { LoopNode } from '../../support/syntax/node-kinds.ts';
+import { wrapped } from '../../support/syntax/unwrapped.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.ts';
+import { indentAt, layoutOf, moved } from '../editing/layout.ts';
+import { loopHeadOf, singlePass } from '../editing/loops.ts';
+import { namedErrorOf, substituted } from '../editing/names.ts';
+import { endBefore, innerIndent, isThrowOf, statementListOf } from '../editing/statements.ts';
+import { doesOnly } from '../effects.ts';
+import { testsOnlyError } from '../preconditions/handlers.ts';
+import { hasConstantAttempts } from './attempt-count.ts';
+import { forced, forcedGuard, prefersForcedGuard } from './forced-test.ts';
+import { asLastPass } from './last-pass.ts';
+import { canForce } from './forcible-tests.ts';
+import type { Repair } from './repair.ts';
+import { canThrow } from './repair-safety.ts';
 import {
   copiesOf,
   isAfterRetry,
@@ -26,7 +26,7 @@ import {
   testsCounterLater,
   type LoopEnding,
   type RetryLoop,
-} from './retry-loop.js';
+} from './retry-loop.ts';
 
 /** The repairs for a loop that repeats a failed operation, best first. */
 export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, loop: LoopNode): Repair[] {

@@ -1,19 +1,19 @@
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isHandler, isLoop, type Handler } from '../../support/syntax/node-kinds.js';
-import { isParameter } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { safeIf, weakest } from '../applicability.js';
-import { performs } from '../calls.js';
-import { limited, type FixContext, type Unnamed } from '../candidate.js';
-import { attemptOf } from '../preconditions/handlers.js';
-import { withoutSecondCall } from './failed-call.js';
-import { asLastPass } from './last-pass.js';
-import { withoutNeedlessCall } from './needless-call.js';
-import { finished, type Repair } from './repair.js';
-import { safetyOfSingleAttempt } from './repair-safety.js';
-import { withoutLoop } from './single-attempt.js';
-import { withoutHelper } from './single-call.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isHandler, isLoop, type Handler } from '../../support/syntax/node-kinds.ts';
+import { isParameter } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { safeIf, weakest } from '../applicability.ts';
+import { performs } from '../calls.ts';
+import { limited, type FixContext, type Unnamed } from '../candidate.ts';
+import { attemptOf } from '../preconditions/handlers.ts';
+import { withoutSecondCall } from './failed-call.ts';
+import { asLastPass } from './last-pass.ts';
+import { withoutNeedlessCall } from './needless-call.ts';
+import { finished, type Repair } from './repair.ts';
+import { safetyOfSingleAttempt } from './repair-safety.ts';
+import { withoutLoop } from './single-attempt.ts';
+import { withoutHelper } from './single-call.ts';
 
 /** The handler that makes the repeated call, as in `catch { await send(); }`. */
 function repeatingHandlerOf({ finding: { node, handler, call } }: FixContext): Handler | undefined {

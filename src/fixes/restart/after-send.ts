@@ -4,15 +4,15 @@
  *
  *   while (!isSent) { try { await producer.send(record); isSent = true; checkpoint(); } catch (error) { … } }
  */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { functionOf } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { doesOnly } from '../effects.js';
-import type { Retry } from './retry.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { functionOf } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { doesOnly } from '../effects.ts';
+import type { Retry } from './retry.ts';
 
 export function onlyLogsAfterSend(context: FixContext, { send, handler }: Retry): boolean {
   if (handler.type !== T.CatchClause) return true; // `send.catch(handler)`

@@ -4,18 +4,18 @@
  * other type, such as `Pick<Producer, 'send'>`.
  */
 import { dirname, join } from 'node:path';
-import { declarationsBeside, declarationsOf } from '../../analysis/project/installed/installed-wrappers.js';
-import { installedFolderOf } from '../../analysis/project/resolution/packages.js';
-import { findByPath } from '../../analysis/project/resolution/source-paths.js';
-import { JAVA_ABORT } from '../../clients/java-methods.js';
-import { enclosingClass } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
-import { variableNamed } from '../../support/syntax/variables.js';
-import { parsedFiles, type Code } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { classFieldOf } from '../editing/fields.js';
+import { declarationsBeside, declarationsOf } from '../../analysis/project/installed/installed-wrappers.ts';
+import { installedFolderOf } from '../../analysis/project/resolution/packages.ts';
+import { findByPath } from '../../analysis/project/resolution/source-paths.ts';
+import { JAVA_ABORT } from '../../clients/java-methods.ts';
+import { enclosingClass } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isFunction } from '../../support/syntax/node-kinds.ts';
+import { lastNameOf, memberName, staticName } from '../../support/syntax/static-name.ts';
+import { variableNamed } from '../../support/syntax/variables.ts';
+import { parsedFiles, type Code } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { classFieldOf } from '../editing/fields.ts';
 
 /** How many declarations are followed from the producer to its type, and how many re-exports of one name. */
 const MAX_DEPTH = 20;

@@ -1,14 +1,14 @@
 /* Writes the abort and the begin of a restart, in the style of the file. */
-import { JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-methods.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
-import { wrapped } from '../../support/syntax/unwrapped.js';
-import type { Source } from '../candidate.js';
-import { inserted, isKept, replaced, type Change, type Piece } from '../editing/change.js';
-import { indentAt, isFirstOnLine, layoutOf, moved } from '../editing/layout.js';
-import { appended, innerIndent, prepended, statementListOf } from '../editing/statements.js';
-import type { Retry } from './retry.js';
+import { JAVA_ABORT, JAVA_BEGIN } from '../../clients/java-methods.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { lastNameOf } from '../../support/syntax/static-name.ts';
+import { wrapped } from '../../support/syntax/unwrapped.ts';
+import type { Source } from '../candidate.ts';
+import { inserted, isKept, replaced, type Change, type Piece } from '../editing/change.ts';
+import { indentAt, isFirstOnLine, layoutOf, moved } from '../editing/layout.ts';
+import { appended, innerIndent, prepended, statementListOf } from '../editing/statements.ts';
+import type { Retry } from './retry.ts';
 
 /** The edits of a restart. Undefined if it cannot stand directly before the resend, or loses a comment. */
 export function restartEdits(source: Source, { begin, resend, handler, points }: Retry): Change | undefined {

@@ -8,17 +8,17 @@
  *
  * This loop runs out without throwing, so after a restart the commit would have no record.
  */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump, isProcessExit } from '../../support/syntax/exits.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import { globalPathOf } from '../../support/syntax/variables.js';
-import { operationsIn } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { siblingsAfter } from '../editing/statements.js';
-import { lengthOf } from '../repairs/attempt-count.js';
-import type { RetryLoop } from '../repairs/retry-loop.js';
-import { LoopVariables, type LoopValues } from './loop-variables.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf, isJump, isProcessExit } from '../../support/syntax/exits.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import { globalPathOf } from '../../support/syntax/variables.ts';
+import { operationsIn } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { siblingsAfter } from '../editing/statements.ts';
+import { lengthOf } from '../repairs/attempt-count.ts';
+import type { RetryLoop } from '../repairs/retry-loop.ts';
+import { LoopVariables, type LoopValues } from './loop-variables.ts';
 
 /** A loop that needs more iterations or paths than these gets no restart. */
 const MAX_ATTEMPTS = 1000;
@@ -45,10 +45,12 @@ interface Path {
 class FailingLoop {
   readonly #variables: LoopVariables;
 
-  constructor(
-    readonly context: FixContext,
-    readonly retry: RetryLoop,
-  ) {
+  readonly context: FixContext;
+  readonly retry: RetryLoop;
+
+  constructor(context: FixContext, retry: RetryLoop) {
+    this.context = context;
+    this.retry = retry;
     this.#variables = new LoopVariables(context, retry);
   }
 

@@ -11,16 +11,16 @@
  * The abort discards everything in the transaction, so the conditions ensure that the resend replaces all
  * of it. restart-tier.ts decides whether `--fix` applies it.
  */
-import { categoryOf, RETRIABLE_CATEGORIES, type Category } from '../../taxonomy/index.js';
-import type { FixContext, Unnamed } from '../candidate.js';
-import { onlyLogsAfterSend } from './after-send.js';
-import { restartEdits } from './edits.js';
-import { hasJavaApi } from './java-api.js';
-import { lastFailureRejects } from './last-failure.js';
-import { holdsOnlyThisSend } from './only-send.js';
-import { safetyOfRestart } from './restart-tier.js';
-import { retryOf } from './retry.js';
-import { sendsSameRecords } from './same-records.js';
+import { categoryOf, RETRIABLE_CATEGORIES, type Category } from '../../taxonomy/index.ts';
+import type { FixContext, Unnamed } from '../candidate.ts';
+import { onlyLogsAfterSend } from './after-send.ts';
+import { restartEdits } from './edits.ts';
+import { hasJavaApi } from './java-api.ts';
+import { lastFailureRejects } from './last-failure.ts';
+import { holdsOnlyThisSend } from './only-send.ts';
+import { safetyOfRestart } from './restart-tier.ts';
+import { retryOf } from './retry.ts';
+import { sendsSameRecords } from './same-records.ts';
 
 const CURABLE: readonly Category[] = [...RETRIABLE_CATEGORIES, 'producer-abortable'];
 

@@ -8,18 +8,18 @@ import {
   JAVA_ABORT,
   JAVA_BEGIN,
   JAVA_METHODS,
-} from '../../clients/java-methods.js';
-import { enclosingClass } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf, memberName, staticName } from '../../support/syntax/static-name.js';
-import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { isReassigned, variableNamed, variableOf } from '../../support/syntax/variables.js';
-import { definitionOf } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { typeAllowsAbort } from './declared-type.js';
-import { jsDocAllowsAbort } from './jsdoc-type.js';
+} from '../../clients/java-methods.ts';
+import { enclosingClass } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isFunction } from '../../support/syntax/node-kinds.ts';
+import { calledMethod, lastNameOf, memberName, staticName } from '../../support/syntax/static-name.ts';
+import { unwrapped, wrapped } from '../../support/syntax/unwrapped.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { isReassigned, variableNamed, variableOf } from '../../support/syntax/variables.ts';
+import { definitionOf } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { typeAllowsAbort } from './declared-type.ts';
+import { jsDocAllowsAbort } from './jsdoc-type.ts';
 import {
   allNodesOf,
   isAssigned,
@@ -27,9 +27,9 @@ import {
   isSameReference,
   referencesLike,
   baseOf,
-} from './references.js';
-import { receiverOf, type Retry } from './retry.js';
-import { mayWrapOtherClient } from './wrapped-clients.js';
+} from './references.ts';
+import { receiverOf, type Retry } from './retry.ts';
+import { mayWrapOtherClient } from './wrapped-clients.ts';
 
 /** The Java client's methods that the profile leaves out, because they are no operations. */
 const OTHER_METHODS = ['flush', 'partitionsFor', 'metrics'];

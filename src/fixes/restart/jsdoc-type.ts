@@ -2,18 +2,18 @@
  * Reads the JSDoc type of a producer, to tell whether it has an `abortTransaction()`. The type is not
  * resolved: its text must show the abort, as in `@param {{ abortTransaction(): Promise<void> }} producer`.
  */
-import { BOUNDARIES, JAVA_ABORT } from '../../clients/java-methods.js';
-import { enclosingClass } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { isClass, isFunction } from '../../support/syntax/node-kinds.js';
-import { variableOf } from '../../support/syntax/variables.js';
-import { childrenOf } from '../../support/syntax/walk.js';
-import { reachableFrom } from '../../support/work-list.js';
-import { definitionOf, functionOf, parsedFiles, type Code } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { classFieldOf } from '../editing/fields.js';
-import { referencesLike } from './references.js';
+import { BOUNDARIES, JAVA_ABORT } from '../../clients/java-methods.ts';
+import { enclosingClass } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { importedFrom } from '../../support/syntax/imported-from.ts';
+import { isClass, isFunction } from '../../support/syntax/node-kinds.ts';
+import { variableOf } from '../../support/syntax/variables.ts';
+import { childrenOf } from '../../support/syntax/walk.ts';
+import { reachableFrom } from '../../support/work-list.ts';
+import { definitionOf, functionOf, parsedFiles, type Code } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { classFieldOf } from '../editing/fields.ts';
+import { referencesLike } from './references.ts';
 
 /** A JSDoc tag with a type that a producer can have, unlike `{string}`, `{Promise<void>}` or `{*}`. */
 const JSDOC_TYPE =

@@ -2,16 +2,16 @@
  * A restart discards the first attempt, which may have been written. So if the resend, the abort or the begin
  * fails, the function must reject, and not go on to commit or return as if the record were sent.
  */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { categoryOf } from '../../taxonomy/index.js';
-import { operationsIn } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { statementsAfter } from '../editing/statements.js';
-import { outcomesIn } from '../verification/recovery.js';
-import { isRejection } from './failing-loop.js';
-import type { Retry } from './retry.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { categoryOf } from '../../taxonomy/index.ts';
+import { operationsIn } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { statementsAfter } from '../editing/statements.ts';
+import { outcomesIn } from '../verification/recovery.ts';
+import { isRejection } from './failing-loop.ts';
+import type { Retry } from './retry.ts';
 
 const alwaysRejects = (source: Source, { body }: TSESTree.CatchClause): boolean =>
   alwaysLeaves(body) &&

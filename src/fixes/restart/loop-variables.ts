@@ -2,15 +2,15 @@
  * Evaluates expressions such as `++attempt > MAX_ATTEMPTS` or `!isSent` for failing-loop.ts. It knows the
  * counters and flags of a retry loop, and constants. Any other value is unknown.
  */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isAbsentValue, isLoop } from '../../support/syntax/node-kinds.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { variableOf, type ScopeVariable } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext } from '../candidate.js';
-import { initialValueOf } from '../repairs/attempt-count.js';
-import type { RetryLoop } from '../repairs/retry-loop.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isAbsentValue, isLoop } from '../../support/syntax/node-kinds.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { variableOf, type ScopeVariable } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext } from '../candidate.ts';
+import { initialValueOf } from '../repairs/attempt-count.ts';
+import type { RetryLoop } from '../repairs/retry-loop.ts';
 
 /** `'absent'` is null or undefined, and `'error'` is the caught error. */
 type Value = number | boolean | 'absent' | 'error' | 'unknown';
@@ -57,10 +57,12 @@ export class LoopVariables {
   /** The values with which the loop starts. Only these variables are tracked. */
   readonly initial = new Map<ScopeVariable, Value>();
 
-  constructor(
-    readonly context: FixContext,
-    readonly retry: RetryLoop,
-  ) {
+  readonly context: FixContext;
+  readonly retry: RetryLoop;
+
+  constructor(context: FixContext, retry: RetryLoop) {
+    this.context = context;
+    this.retry = retry;
     for (const node of nodesIn(context.sourceCode, retry.loop)) {
       const variable = variableOf(context.sourceCode, node);
       const declarator = variable?.defs[0]?.node;

@@ -4,24 +4,24 @@
  *
  *   await producer.send(audit); try { await producer.send(order); } catch { await producer.send(order); }
  */
-import { JAVA_BEGIN } from '../../clients/java-methods.js';
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
-import { discardOf } from '../../support/syntax/promise-chain.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
-import { isAwaited } from '../../support/syntax/usage.js';
-import { isParameter, resolved } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { directOperationsAt, isPromiseCall, localCallee, reaches } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
-import { mayDo } from '../effects.js';
-import { followsBegin } from '../preconditions/own-transaction.js';
-import { outcomesIn } from '../verification/recovery.js';
-import { aliasesOf, allNodesOf, isSameReference, referencesLike, baseOf } from './references.js';
-import { receiverOf, type Retry } from './retry.js';
+import { JAVA_BEGIN } from '../../clients/java-methods.ts';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.ts';
+import { discardOf } from '../../support/syntax/promise-chain.ts';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { unwrapped, wrapped } from '../../support/syntax/unwrapped.ts';
+import { isAwaited } from '../../support/syntax/usage.ts';
+import { isParameter, resolved } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { directOperationsAt, isPromiseCall, localCallee, reaches } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { enclosingStatement, siblingsAfter } from '../editing/statements.ts';
+import { mayDo } from '../effects.ts';
+import { followsBegin } from '../preconditions/own-transaction.ts';
+import { outcomesIn } from '../verification/recovery.ts';
+import { aliasesOf, allNodesOf, isSameReference, referencesLike, baseOf } from './references.ts';
+import { receiverOf, type Retry } from './retry.ts';
 
 export function holdsOnlyThisSend(context: FixContext, retry: Retry): boolean {
   const { sourceCode } = context;

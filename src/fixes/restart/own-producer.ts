@@ -3,17 +3,17 @@
  * unseen code may send into the transaction, and the restart would discard that record.
  */
 import { dirname } from 'node:path';
-import { foldersUpTo } from '../../analysis/project/file-system.js';
-import { dependenciesIn, splitSpecifier } from '../../analysis/project/resolution/manifest.js';
-import { installedFolderOf, isOwnPath } from '../../analysis/project/resolution/packages.js';
-import { resolveSpecifier } from '../../analysis/project/resolution/resolver.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { importedFrom } from '../../support/syntax/imported-from.js';
-import { isCalled } from '../../support/syntax/usage.js';
-import type { FixContext } from '../candidate.js';
-import type { ObjectFlow } from '../preconditions/object-flow.js';
-import type { FileLocation } from '../target.js';
-import { isJavaCall } from './java-api.js';
+import { foldersUpTo } from '../../analysis/project/file-system.ts';
+import { dependenciesIn, splitSpecifier } from '../../analysis/project/resolution/manifest.ts';
+import { installedFolderOf, isOwnPath } from '../../analysis/project/resolution/packages.ts';
+import { resolveSpecifier } from '../../analysis/project/resolution/resolver.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { importedFrom } from '../../support/syntax/imported-from.ts';
+import { isCalled } from '../../support/syntax/usage.ts';
+import type { FixContext } from '../candidate.ts';
+import type { ObjectFlow } from '../preconditions/object-flow.ts';
+import type { FileLocation } from '../target.ts';
+import { isJavaCall } from './java-api.ts';
 
 /** Whether the file gets a producer from a package, and only calls the Java client's methods on it. */
 export const isOwnProducer = (context: FixContext, { origins, uses }: ObjectFlow): boolean =>

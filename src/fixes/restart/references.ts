@@ -1,13 +1,13 @@
 /* Finds the places in a file that refer to the same variable or field as an expression. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { memberName } from '../../support/syntax/static-name.js';
-import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { variableOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { oncePer } from '../../support/memoize.js';
-import type { Source } from '../candidate.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { memberName } from '../../support/syntax/static-name.ts';
+import { unwrapped, wrapped } from '../../support/syntax/unwrapped.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { oncePer } from '../../support/memoize.ts';
+import type { Source } from '../candidate.ts';
 
 export const allNodesOf = oncePer((source: Source): readonly TSESTree.Node[] => nodesIn(source, source.ast));
 

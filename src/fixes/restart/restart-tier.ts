@@ -3,18 +3,18 @@
  * pending, and the deadline of another passes during the abort. So it is automatic only if nothing calls its
  * function.
  */
-import { enclosingFunction } from '../../support/syntax/enclosing.js';
-import type { TSESTree } from '../../support/syntax/estree.js';
-import { isAwaited } from '../../support/syntax/usage.js';
-import { NEEDS_REVIEW, SAFE, UNSEEN_CODE, type Applicability } from '../applicability.js';
-import type { FixContext } from '../candidate.js';
-import { allCallsOf } from '../preconditions/known-calls.js';
-import { flowOf } from '../preconditions/object-flow.js';
-import { isExposed, isGivenProducer, mayBeCalledByOtherFile } from '../preconditions/possible-callers.js';
-import { isOnlySourceFile, mayBeLoadedByDependency } from '../preconditions/unindexed-importers.js';
-import { implementsBegin } from './java-api.js';
-import { isOwnProducer } from './own-producer.js';
-import type { Retry } from './retry.js';
+import { enclosingFunction } from '../../support/syntax/enclosing.ts';
+import type { TSESTree } from '../../support/syntax/estree.ts';
+import { isAwaited } from '../../support/syntax/usage.ts';
+import { NEEDS_REVIEW, SAFE, UNSEEN_CODE, type Applicability } from '../applicability.ts';
+import type { FixContext } from '../candidate.ts';
+import { allCallsOf } from '../preconditions/known-calls.ts';
+import { flowOf } from '../preconditions/object-flow.ts';
+import { isExposed, isGivenProducer, mayBeCalledByOtherFile } from '../preconditions/possible-callers.ts';
+import { isOnlySourceFile, mayBeLoadedByDependency } from '../preconditions/unindexed-importers.ts';
+import { implementsBegin } from './java-api.ts';
+import { isOwnProducer } from './own-producer.ts';
+import type { Retry } from './retry.ts';
 
 export function safetyOfRestart(context: FixContext, { begin, send, producer }: Retry): Applicability {
   const { sourceCode } = context;

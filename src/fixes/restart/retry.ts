@@ -1,19 +1,19 @@
 /* Finds the parts of a retry that a restart can repair: the begin, the send, its handler and the resend. */
-import { profileOf } from '../../clients/index.js';
-import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction, isLoop, type Handler } from '../../support/syntax/node-kinds.js';
-import { nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { isAwaited } from '../../support/syntax/usage.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { directOperationsAt } from '../calls.js';
-import type { FixContext } from '../candidate.js';
-import { awaitingStatement, statementsBefore } from '../editing/statements.js';
-import { isAlwaysInOwnTransaction } from '../preconditions/own-transaction.js';
-import { retryLoopOf } from '../repairs/retry-loop.js';
-import { restartPointsOf } from './failing-loop.js';
+import { profileOf } from '../../clients/index.ts';
+import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isFunction, isLoop, type Handler } from '../../support/syntax/node-kinds.ts';
+import { nextInChain, rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { isAwaited } from '../../support/syntax/usage.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { directOperationsAt } from '../calls.ts';
+import type { FixContext } from '../candidate.ts';
+import { awaitingStatement, statementsBefore } from '../editing/statements.ts';
+import { isAlwaysInOwnTransaction } from '../preconditions/own-transaction.ts';
+import { retryLoopOf } from '../repairs/retry-loop.ts';
+import { restartPointsOf } from './failing-loop.ts';
 
 export interface Retry {
   readonly begin: TSESTree.CallExpression;

@@ -4,21 +4,21 @@
  *
  *   try { await producer.send({ messages }); } catch { messages.shift(); await producer.send({ messages }); }
  */
-import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { calledMethod, memberName } from '../../support/syntax/static-name.js';
-import { isMutated } from '../../support/syntax/usage.js';
-import { globalPathOf, variableOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import { reachableFrom } from '../../support/work-list.js';
-import { functionOf, isPromiseCall, localCallee, reaches } from '../calls.js';
-import type { FixContext, Source } from '../candidate.js';
-import { isSameCode } from '../editing/statements.js';
-import { doesOnly, mayDo } from '../effects.js';
-import { followsBegin } from '../preconditions/own-transaction.js';
-import { aliasesOf, isAssigned, isInConstructor, referencesLike } from './references.js';
-import type { Retry } from './retry.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isFunction } from '../../support/syntax/node-kinds.ts';
+import { calledMethod, memberName } from '../../support/syntax/static-name.ts';
+import { isMutated } from '../../support/syntax/usage.ts';
+import { globalPathOf, variableOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import { reachableFrom } from '../../support/work-list.ts';
+import { functionOf, isPromiseCall, localCallee, reaches } from '../calls.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { isSameCode } from '../editing/statements.ts';
+import { doesOnly, mayDo } from '../effects.ts';
+import { followsBegin } from '../preconditions/own-transaction.ts';
+import { aliasesOf, isAssigned, isInConstructor, referencesLike } from './references.ts';
+import type { Retry } from './retry.ts';
 
 /** The variables and the fields of `this` that some code reads. */
 const inputsIn = (source: Source, code: readonly TSESTree.Node[]): TSESTree.Node[] =>

@@ -3,16 +3,16 @@
  * therefore wrong for a wrapper around them, even if it has the Java client's methods.
  */
 import { dirname, join } from 'node:path';
-import { profiles } from '../../clients/index.js';
-import { breaksOnFailedSend } from '../../clients/derived-facts.js';
-import { MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.js';
-import { perProject } from '../../analysis/project/snapshot.js';
-import { foldersUpTo, isFile, readSource } from '../../analysis/project/file-system.js';
-import { dependenciesIn } from '../../analysis/project/resolution/manifest.js';
-import { memberFoldersOf } from '../../analysis/project/resolution/workspace.js';
-import { forksOf } from '../../clients/forks.js';
-import { AST_TOKEN_TYPES } from '../../support/syntax/estree.js';
-import type { FixContext } from '../candidate.js';
+import { profiles } from '../../clients/index.ts';
+import { breaksOnFailedSend } from '../../clients/derived-facts.ts';
+import { MAX_SCANNED_BYTES } from '../../analysis/coverage-limits.ts';
+import { perProject } from '../../analysis/project/snapshot.ts';
+import { foldersUpTo, isFile, readSource } from '../../analysis/project/file-system.ts';
+import { dependenciesIn } from '../../analysis/project/resolution/manifest.ts';
+import { memberFoldersOf } from '../../analysis/project/resolution/workspace.ts';
+import { forksOf } from '../../clients/forks.ts';
+import { AST_TOKEN_TYPES } from '../../support/syntax/estree.ts';
+import type { FixContext } from '../candidate.ts';
 
 const PACKAGES = profiles
   .filter(({ id }) => breaksOnFailedSend(id))

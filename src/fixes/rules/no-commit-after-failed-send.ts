@@ -1,6 +1,6 @@
-import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { rethrown } from '../editing/rethrow.js';
+import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { rethrown } from '../editing/rethrow.ts';
 
 /**
  * Propagates a swallowed send error to the code that aborts. The statements that the throw skips belong to

@@ -1,10 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { Finding } from '../../analysis/result.js';
-import { profileOf } from '../../clients/index.js';
-import { isDeclaredAsExport, resolved, variableOf } from '../../support/syntax/variables.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { replaced, type Edit } from '../editing/change.js';
-import { appendedProperty, propertyNamed } from '../editing/properties.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { Finding } from '../../analysis/result.ts';
+import { profileOf } from '../../clients/index.ts';
+import { isDeclaredAsExport, resolved, variableOf } from '../../support/syntax/variables.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { replaced, type Edit } from '../editing/change.ts';
+import { appendedProperty, propertyNamed } from '../editing/properties.ts';
 
 const NATIVE_KEY = 'enable.auto.commit';
 

@@ -1,19 +1,19 @@
-import type { ErrorVariant } from '../../clients/index.js';
-import { variantsIn, variantTable } from '../../analysis/domain/variants.js';
-import { isAlternative } from '../../support/syntax/alternatives.js';
-import { closeNames } from '../../support/syntax/close-names.js';
-import { enclosingCatch } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { memberName } from '../../support/syntax/static-name.js';
-import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.js';
-import { SAFE, UNRESOLVED } from '../applicability.js';
-import { limited, named, type Candidate, type FixContext } from '../candidate.js';
-import { inserted, replaced } from '../editing/change.js';
-import { withoutTest } from '../editing/dead-branch.js';
-import { losesComment } from '../editing/statements.js';
-import { doesOnly, PASSIVE } from '../effects.js';
-import { withRealTable } from '../repairs/code-table.js';
-import { hasFixProperty } from '../fix-properties.js';
+import type { ErrorVariant } from '../../clients/index.ts';
+import { variantsIn, variantTable } from '../../analysis/domain/variants.ts';
+import { isAlternative } from '../../support/syntax/alternatives.ts';
+import { closeNames } from '../../support/syntax/close-names.ts';
+import { enclosingCatch } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { memberName } from '../../support/syntax/static-name.ts';
+import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.ts';
+import { SAFE, UNRESOLVED } from '../applicability.ts';
+import { limited, named, type Candidate, type FixContext } from '../candidate.ts';
+import { inserted, replaced } from '../editing/change.ts';
+import { withoutTest } from '../editing/dead-branch.ts';
+import { losesComment } from '../editing/statements.ts';
+import { doesOnly, PASSIVE } from '../effects.ts';
+import { withRealTable } from '../repairs/code-table.ts';
+import { hasFixProperty } from '../fix-properties.ts';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 

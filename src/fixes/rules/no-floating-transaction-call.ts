@@ -1,19 +1,19 @@
-import { enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasType, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
 import {
   chainEnd,
   discardOf,
   isChainCall,
   nextInChain,
   rejectionHandlerOf,
-} from '../../support/syntax/promise-chain.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { guarded, mayLogAbortError } from '../editing/abort-guard.js';
-import { inserted, replaced, type Change } from '../editing/change.js';
-import { inTurn } from '../editing/in-turn.js';
-import { skipsCleanup } from '../preconditions/skipped-work.js';
+} from '../../support/syntax/promise-chain.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { guarded, mayLogAbortError } from '../editing/abort-guard.ts';
+import { inserted, replaced, type Change } from '../editing/change.ts';
+import { inTurn } from '../editing/in-turn.ts';
+import { skipsCleanup } from '../preconditions/skipped-work.ts';
 
 type MessageIds = 'await' | 'loop' | 'makeAsync';
 

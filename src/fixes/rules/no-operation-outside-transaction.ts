@@ -1,11 +1,11 @@
-import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
-import { methodsOf } from '../../clients/index.js';
-import { memberName } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { assigneeOf } from '../../support/syntax/usage.js';
-import { variableNamed, variableOf } from '../../support/syntax/variables.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { replaced } from '../editing/change.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.ts';
+import { methodsOf } from '../../clients/index.ts';
+import { memberName } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { assigneeOf } from '../../support/syntax/usage.ts';
+import { variableNamed, variableOf } from '../../support/syntax/variables.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { replaced } from '../editing/change.ts';
 
 type MessageIds = 'sendInside';
 

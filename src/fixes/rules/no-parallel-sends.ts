@@ -1,8 +1,8 @@
-import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
-import { globalPathOf } from '../../support/syntax/variables.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { inTurn } from '../editing/in-turn.js';
-import { awaitingStatement } from '../editing/statements.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.ts';
+import { globalPathOf } from '../../support/syntax/variables.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { inTurn } from '../editing/in-turn.ts';
+import { awaitingStatement } from '../editing/statements.ts';
 
 /**
  * Rewrites the statement `await Promise.all(...)`, over a `map` or an array of calls, so that it awaits one

@@ -1,10 +1,10 @@
-import { enclosingCatch } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { guarded, mayLogAbortError } from '../editing/abort-guard.js';
-import { awaitingStatement } from '../editing/statements.js';
-import { canBeGuarded } from '../preconditions/after-abort.js';
-import { isUnguarded } from '../preconditions/handlers.js';
+import { enclosingCatch } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { guarded, mayLogAbortError } from '../editing/abort-guard.ts';
+import { awaitingStatement } from '../editing/statements.ts';
+import { canBeGuarded } from '../preconditions/after-abort.ts';
+import { isUnguarded } from '../preconditions/handlers.ts';
 
 /** Adds a `.catch()` to the abort, so that the original error is not lost. */
 export function guardedAbort(context: FixContext): Candidate<'guard' | 'throwBoth'>[] {

@@ -1,18 +1,18 @@
-import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
-import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
-import { isGlobalName } from '../../support/syntax/variables.js';
-import { named, type Candidate, type FixContext } from '../candidate.js';
-import { endingWith, rethrown } from '../editing/rethrow.js';
-import { addedDefault } from '../repairs/added-default.js';
-import { defaultRecovery } from '../repairs/default-recovery.js';
-import { errorToCallback } from '../repairs/error-to-callback.js';
-import { withRecoveryFlag } from '../repairs/recovery-flag.js';
-import { throwBesideResend } from '../repairs/throw-beside-resend.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { PASSES_WORK_ON, SAFE } from '../applicability.js';
-import { inserted } from '../editing/change.js';
-import { passesWorkOn } from '../preconditions/handlers.js';
+import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
+import { isGlobalName } from '../../support/syntax/variables.ts';
+import { named, type Candidate, type FixContext } from '../candidate.ts';
+import { endingWith, rethrown } from '../editing/rethrow.ts';
+import { addedDefault } from '../repairs/added-default.ts';
+import { defaultRecovery } from '../repairs/default-recovery.ts';
+import { errorToCallback } from '../repairs/error-to-callback.ts';
+import { withRecoveryFlag } from '../repairs/recovery-flag.ts';
+import { throwBesideResend } from '../repairs/throw-beside-resend.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { PASSES_WORK_ON, SAFE } from '../applicability.ts';
+import { inserted } from '../editing/change.ts';
+import { passesWorkOn } from '../preconditions/handlers.ts';
 
 type MessageIds =
   'addAwait' | 'rethrow' | 'removeCatch' | 'makeDefault' | 'recoverByDefault' | 'exitCode' | 'callBack';

@@ -1,10 +1,10 @@
-import { profileOf } from '../../clients/index.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import { isGlobalName } from '../../support/syntax/variables.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { inserted, replaced, type Piece } from '../editing/change.js';
+import { profileOf } from '../../clients/index.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import { isGlobalName } from '../../support/syntax/variables.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { inserted, replaced, type Piece } from '../editing/change.ts';
 
 /** Adds one to an offset, in the client's representation: a number or a string of digits. */
 export function nextOffset(context: FixContext): Candidate<'addOne'>[] {

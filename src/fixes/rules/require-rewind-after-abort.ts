@@ -1,5 +1,5 @@
-import type { Candidate, FixContext } from '../candidate.js';
-import { rethrown } from '../editing/rethrow.js';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { rethrown } from '../editing/rethrow.ts';
 
 /** Rethrows, so that the record is delivered again. */
 export const redelivered = (context: FixContext): Candidate<'rethrow'>[] =>

@@ -1,16 +1,16 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { profileOf } from '../../clients/index.js';
-import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
-import { exitsOf, type ExitStatement } from '../../support/syntax/exits.js';
-import { calledMethod } from '../../support/syntax/static-name.js';
-import { assigneeOf } from '../../support/syntax/usage.js';
-import { isGlobalName, usesOf } from '../../support/syntax/variables.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { abortGuardAt } from '../editing/abort-guard.js';
-import { abortMethodOf } from '../editing/abort-method.js';
-import { inserted, replaced } from '../editing/change.js';
-import { indentAt, isFirstOnLine, layoutOf, lineBreakAt, moved } from '../editing/layout.js';
-import { namesIn, sharesVariables } from '../editing/names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { profileOf } from '../../clients/index.ts';
+import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { exitsOf, type ExitStatement } from '../../support/syntax/exits.ts';
+import { calledMethod } from '../../support/syntax/static-name.ts';
+import { assigneeOf } from '../../support/syntax/usage.ts';
+import { isGlobalName, usesOf } from '../../support/syntax/variables.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { abortGuardAt } from '../editing/abort-guard.ts';
+import { abortMethodOf } from '../editing/abort-method.ts';
+import { inserted, replaced } from '../editing/change.ts';
+import { indentAt, isFirstOnLine, layoutOf, lineBreakAt, moved } from '../editing/layout.ts';
+import { namesIn, sharesVariables } from '../editing/names.ts';
 import {
   awaitingStatement,
   enclosingStatement,
@@ -23,9 +23,9 @@ import {
   siblingsAfter,
   statementsBefore,
   withParentheses,
-} from '../editing/statements.js';
-import { operationsIn, performs } from '../calls.js';
-import { doesOnly } from '../effects.js';
+} from '../editing/statements.ts';
+import { operationsIn, performs } from '../calls.ts';
+import { doesOnly } from '../effects.ts';
 
 type MessageIds = 'abortBefore' | 'wrap' | 'beginBefore';
 

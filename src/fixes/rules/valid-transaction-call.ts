@@ -1,8 +1,8 @@
-import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
-import { methodsOf, typeOf } from '../../clients/index.js';
-import { unwrapped } from '../../support/syntax/unwrapped.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { replaced } from '../editing/change.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.ts';
+import { methodsOf, typeOf } from '../../clients/index.ts';
+import { unwrapped } from '../../support/syntax/unwrapped.ts';
+import type { Candidate, FixContext } from '../candidate.ts';
+import { replaced } from '../editing/change.ts';
 
 /** Replaces another client's method name with this client's equivalent. */
 export function ownMethod({ finding, analysis }: FixContext): Candidate<'rename'>[] {

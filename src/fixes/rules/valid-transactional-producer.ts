@@ -1,15 +1,15 @@
-import { profileOf } from '../../clients/index.js';
-import { constantOf } from '../../support/syntax/constants.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isAbsentValue } from '../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
-import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
-import { someNode } from '../../support/syntax/walk.js';
-import { NEEDS_RETRIES, SAFE } from '../applicability.js';
-import { definitionOf, type Code } from '../calls.js';
-import type { Candidate, FixContext, Source } from '../candidate.js';
-import { replaced } from '../editing/change.js';
-import { appendedProperty, propertyNamed } from '../editing/properties.js';
+import { profileOf } from '../../clients/index.ts';
+import { constantOf } from '../../support/syntax/constants.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isAbsentValue } from '../../support/syntax/node-kinds.ts';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { isParameter, resolved, variableOf } from '../../support/syntax/variables.ts';
+import { someNode } from '../../support/syntax/walk.ts';
+import { NEEDS_RETRIES, SAFE } from '../applicability.ts';
+import { definitionOf, type Code } from '../calls.ts';
+import type { Candidate, FixContext, Source } from '../candidate.ts';
+import { replaced } from '../editing/change.ts';
+import { appendedProperty, propertyNamed } from '../editing/properties.ts';
 
 type MessageIds = 'setRequired' | 'setAll';
 

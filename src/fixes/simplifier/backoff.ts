@@ -1,10 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
-import { isHandler } from '../../support/syntax/node-kinds.js';
-import type { FixContext } from '../candidate.js';
-import { siblingsAfter, statementsBefore } from '../editing/statements.js';
-import { doesOnly, mayDo } from '../effects.js';
-import { announcesRetry } from '../preconditions/prose.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.ts';
+import { isHandler } from '../../support/syntax/node-kinds.ts';
+import type { FixContext } from '../candidate.ts';
+import { siblingsAfter, statementsBefore } from '../editing/statements.ts';
+import { doesOnly, mayDo } from '../effects.ts';
+import { announcesRetry } from '../preconditions/prose.ts';
 
 /**
  * Whether a statement only prepared the next attempt: it is a wait, or a log line before an error that is now

@@ -1,17 +1,17 @@
 /* Replaces the counters and flags of a removed retry with their values. */
-import { constantOf } from '../../support/syntax/constants.js';
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { hasType, isBoolean, isFunction, isLoop } from '../../support/syntax/node-kinds.js';
-import { discardOf } from '../../support/syntax/promise-chain.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { usesOf } from '../../support/syntax/variables.js';
-import type { Source } from '../candidate.js';
-import { replaced, type Edit } from '../editing/change.js';
-import { isTested } from '../editing/dead-branch.js';
-import { substituted } from '../editing/names.js';
-import { enclosingStatement, statementListOf, siblingsAfter } from '../editing/statements.js';
-import type { Rewrite } from './rewrite.js';
+import { constantOf } from '../../support/syntax/constants.ts';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { hasType, isBoolean, isFunction, isLoop } from '../../support/syntax/node-kinds.ts';
+import { discardOf } from '../../support/syntax/promise-chain.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { usesOf } from '../../support/syntax/variables.ts';
+import type { Source } from '../candidate.ts';
+import { replaced, type Edit } from '../editing/change.ts';
+import { isTested } from '../editing/dead-branch.ts';
+import { substituted } from '../editing/names.ts';
+import { enclosingStatement, statementListOf, siblingsAfter } from '../editing/statements.ts';
+import type { Rewrite } from './rewrite.ts';
 
 /** The target and the value of the statement `let flag = value` or `flag = value`. */
 function assignmentOf(node: TSESTree.Node): readonly [TSESTree.Node, TSESTree.Node | null] | undefined {

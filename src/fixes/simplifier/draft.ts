@@ -1,5 +1,5 @@
-import type { TSESTree } from '../../support/syntax/estree.js';
-import type { FixContext, Source } from '../candidate.js';
+import type { TSESTree } from '../../support/syntax/estree.ts';
+import type { FixContext, Source } from '../candidate.ts';
 import {
   ChangedText,
   isConsistent,
@@ -7,7 +7,7 @@ import {
   type Change,
   type Edit,
   type Piece,
-} from '../editing/change.js';
+} from '../editing/change.ts';
 
 /** A part of the linted file that is edited in steps, and parsed again after each. */
 export interface Draft {

@@ -5,18 +5,18 @@
  *   catch (error) { if (error.retriable) await tx.abort(); }   // before
  *   catch (error) { if (error.retriable) throw error; }        // reversed
  */
-import { contains } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { isHandler } from '../../support/syntax/node-kinds.js';
-import { globalPathOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext } from '../candidate.js';
-import { doesOnly, mayDo, PASSIVE } from '../effects.js';
-import { isResponse } from '../preconditions/after-abort.js';
-import { caughtNameOf } from '../preconditions/handlers.js';
-import { originalNodeOf, enclosingOriginalOf, type Draft } from './draft.js';
-import { statementsOfCase } from './switches.js';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { isHandler } from '../../support/syntax/node-kinds.ts';
+import { globalPathOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext } from '../candidate.ts';
+import { doesOnly, mayDo, PASSIVE } from '../effects.ts';
+import { isResponse } from '../preconditions/after-abort.ts';
+import { caughtNameOf } from '../preconditions/handlers.ts';
+import { originalNodeOf, enclosingOriginalOf, type Draft } from './draft.ts';
+import { statementsOfCase } from './switches.ts';
 
 /** The statements or expressions that run on one side of a test. */
 type Side = readonly TSESTree.Node[];

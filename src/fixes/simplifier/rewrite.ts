@@ -1,8 +1,8 @@
-import type { TSESTree } from '../../support/syntax/estree.js';
-import type { Source } from '../candidate.js';
-import type { Change } from '../editing/change.js';
-import type { IsPure } from '../editing/dead-branch.js';
-import type { Target } from '../target.js';
+import type { TSESTree } from '../../support/syntax/estree.ts';
+import type { Source } from '../candidate.ts';
+import type { Change } from '../editing/change.ts';
+import type { IsPure } from '../editing/dead-branch.ts';
+import type { Target } from '../target.ts';
 
 /** What a rewrite may know besides the tree. */
 export interface Facts {

@@ -1,19 +1,19 @@
 /* The steps of the simplifier. Each keeps the meaning of the program, and needs only its tree and scopes. */
-import { constantOf } from '../../support/syntax/constants.js';
-import { enclosingFunction } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
-import { isBoolean, isEmptyBlock, isFunction, isHandler, isLoop } from '../../support/syntax/node-kinds.js';
-import { discardOf, isChainCall } from '../../support/syntax/promise-chain.js';
-import { isWritten } from '../../support/syntax/usage.js';
-import { globalPathOf, usesOf } from '../../support/syntax/variables.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import { removed, replaced, type Edit } from '../editing/change.js';
-import { decided, isTested, withoutItem } from '../editing/dead-branch.js';
-import { alwaysEnds, loopHeadOf, isSinglePass, singlePass } from '../editing/loops.js';
-import { sharesVariables } from '../editing/names.js';
-import { deleted, hoisted, withoutHandler } from '../editing/removal.js';
+import { constantOf } from '../../support/syntax/constants.ts';
+import { enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.ts';
+import { isBoolean, isEmptyBlock, isFunction, isHandler, isLoop } from '../../support/syntax/node-kinds.ts';
+import { discardOf, isChainCall } from '../../support/syntax/promise-chain.ts';
+import { isWritten } from '../../support/syntax/usage.ts';
+import { globalPathOf, usesOf } from '../../support/syntax/variables.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import { removed, replaced, type Edit } from '../editing/change.ts';
+import { decided, isTested, withoutItem } from '../editing/dead-branch.ts';
+import { alwaysEnds, loopHeadOf, isSinglePass, singlePass } from '../editing/loops.ts';
+import { sharesVariables } from '../editing/names.ts';
+import { deleted, hoisted, withoutHandler } from '../editing/removal.ts';
 import {
   branchBodyOf,
   isRethrow,
@@ -26,11 +26,11 @@ import {
   removedWithLine,
   siblingBefore,
   siblingsAfter,
-} from '../editing/statements.js';
-import { attemptOf, errorOf } from '../preconditions/handlers.js';
-import { foldFlag, inlineCounter } from './constants.js';
-import type { Rewrite } from './rewrite.js';
-import { removeCase, removeSwitch, switchToIf } from './switches.js';
+} from '../editing/statements.ts';
+import { attemptOf, errorOf } from '../preconditions/handlers.ts';
+import { foldFlag, inlineCounter } from './constants.ts';
+import type { Rewrite } from './rewrite.ts';
+import { removeCase, removeSwitch, switchToIf } from './switches.ts';
 
 /** Decides a constant condition, such as `attempt > 1` once the counter no longer counts. */
 const foldConstant: Rewrite = (source, node, { isPure }) => {

@@ -2,8 +2,8 @@
  * Cleans up after an edit, by applying rewrites until none applies. A rewrite that was already possible
  * before the edit is skipped, so unrelated code stays as its author wrote it.
  */
-import { contains, enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { contains, enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import {
   TYPE_DECLARATIONS,
   hasType,
@@ -11,23 +11,23 @@ import {
   isEmptyBlock,
   isFunction,
   isLoop,
-} from '../../support/syntax/node-kinds.js';
-import { referencesTo } from '../../support/syntax/function-references.js';
-import { parametersOf } from '../../support/syntax/parameters.js';
-import { nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext } from '../candidate.js';
-import { removed, spanOf, type Change } from '../editing/change.js';
-import { isTested } from '../editing/dead-branch.js';
-import { alwaysEnds } from '../editing/loops.js';
-import { deleted } from '../editing/removal.js';
-import { isSameCode } from '../editing/statements.js';
-import { withCommentsOnOwnLines } from '../editing/trailing-comments.js';
-import { doesOnly } from '../effects.js';
-import { isBackoff } from './backoff.js';
-import { changeOf, edited, originalNodeOf, enclosingOriginalOf, type Draft } from './draft.js';
-import { reversesTest } from './reversed-test.js';
-import type { Rewrite } from './rewrite.js';
-import { REWRITES } from './rewrites.js';
+} from '../../support/syntax/node-kinds.ts';
+import { referencesTo } from '../../support/syntax/function-references.ts';
+import { parametersOf } from '../../support/syntax/parameters.ts';
+import { nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext } from '../candidate.ts';
+import { removed, spanOf, type Change } from '../editing/change.ts';
+import { isTested } from '../editing/dead-branch.ts';
+import { alwaysEnds } from '../editing/loops.ts';
+import { deleted } from '../editing/removal.ts';
+import { isSameCode } from '../editing/statements.ts';
+import { withCommentsOnOwnLines } from '../editing/trailing-comments.ts';
+import { doesOnly } from '../effects.ts';
+import { isBackoff } from './backoff.ts';
+import { changeOf, edited, originalNodeOf, enclosingOriginalOf, type Draft } from './draft.ts';
+import { reversesTest } from './reversed-test.ts';
+import type { Rewrite } from './rewrite.ts';
+import { REWRITES } from './rewrites.ts';
 
 const MAX_STEPS = 40;
 

@@ -1,20 +1,20 @@
 /* Simplifies a `switch` that has lost a case. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
-import { hasType } from '../../support/syntax/node-kinds.js';
-import type { Source } from '../candidate.js';
-import { replaced, spanOf } from '../editing/change.js';
-import { withoutTest } from '../editing/dead-branch.js';
-import { indentAt, layoutOf, moved } from '../editing/layout.js';
-import { deleted } from '../editing/removal.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { hasType } from '../../support/syntax/node-kinds.ts';
+import type { Source } from '../candidate.ts';
+import { replaced, spanOf } from '../editing/change.ts';
+import { withoutTest } from '../editing/dead-branch.ts';
+import { indentAt, layoutOf, moved } from '../editing/layout.ts';
+import { deleted } from '../editing/removal.ts';
 import {
   branchBodyOf,
   isSameCode,
   statementListOf,
   rangeWithComments,
   type StatementList,
-} from '../editing/statements.js';
-import type { Rewrite } from './rewrite.js';
+} from '../editing/statements.ts';
+import type { Rewrite } from './rewrite.ts';
 
 const isBreak = (node: TSESTree.Node | undefined): boolean => node?.type === T.BreakStatement && !node.label;
 

@@ -1,12 +1,12 @@
 /* What a failure must lead to after a change, for that change to be an autofix. */
-import { isHandled } from '../../analysis/checks/recovery/fates/fate.js';
-import type { ErrorOutcome, Finding } from '../../analysis/result.js';
-import { contains } from '../../support/syntax/enclosing.js';
-import { hasFixProperty } from '../fix-properties.js';
-import { isConsumerCallback } from '../preconditions/consumers.js';
-import { isGivenProducer } from '../preconditions/possible-callers.js';
-import { breakagesOf, type Breakage } from './breakages.js';
-import { errorOutcomesOf, type Analyses } from './recovery.js';
+import { isHandled } from '../../analysis/checks/recovery/fates/fate.ts';
+import type { ErrorOutcome, Finding } from '../../analysis/result.ts';
+import { contains } from '../../support/syntax/enclosing.ts';
+import { hasFixProperty } from '../fix-properties.ts';
+import { isConsumerCallback } from '../preconditions/consumers.ts';
+import { isGivenProducer } from '../preconditions/possible-callers.ts';
+import { breakagesOf, type Breakage } from './breakages.ts';
+import { errorOutcomesOf, type Analyses } from './recovery.ts';
 
 export function keepsPromiseOfAutofix(finding: Finding, analyses: Analyses): boolean {
   if (keepsBrokenProducerInConsumer(finding, analyses)) return false;

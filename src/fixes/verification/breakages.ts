@@ -1,9 +1,9 @@
 /* Compares what becomes of a producer that an error has broken, before and after a change. */
-import { isHandled, isInUse } from '../../analysis/checks/recovery/fates/fate.js';
-import type { EntryPoint, ErrorOutcome } from '../../analysis/result.js';
-import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/derived-facts.js';
-import { categoryOf, type RowId } from '../../taxonomy/index.js';
-import type { ToOld } from '../editing/change.js';
+import { isHandled, isInUse } from '../../analysis/checks/recovery/fates/fate.ts';
+import type { EntryPoint, ErrorOutcome } from '../../analysis/result.ts';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/derived-facts.ts';
+import { categoryOf, type RowId } from '../../taxonomy/index.ts';
+import type { ToOld } from '../editing/change.ts';
 
 /** Errors of one call that break the producer, and what one path does with that producer. */
 export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate'> {

@@ -1,11 +1,11 @@
 /* Verifies options while their file has steps left for that, and caches the results. */
-import type { Analysis } from '../../analysis/result.js';
-import { CHECKS_INVARIANTS } from '../../support/invariant.js';
-import { sideTable } from '../../support/side-table.js';
-import { failureOf, isRefused, SAFE, type Applicability } from '../applicability.js';
-import type { Context, Proposal } from '../candidate.js';
-import type { Option } from '../option.js';
-import { verificationWithoutAnalysis, expectedCost, verify, type Verification } from './verify.js';
+import type { Analysis } from '../../analysis/result.ts';
+import { CHECKS_INVARIANTS } from '../../support/invariant.ts';
+import { sideTable } from '../../support/side-table.ts';
+import { failureOf, isRefused, SAFE, type Applicability } from '../applicability.ts';
+import type { Context, Proposal } from '../candidate.ts';
+import type { Option } from '../option.ts';
+import { verificationWithoutAnalysis, expectedCost, verify, type Verification } from './verify.ts';
 
 /**
  * How many steps all rules together may spend on verifying suggestions in one file, besides parsing it

@@ -1,9 +1,9 @@
 /* Compares the findings before and after a change. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { Analysis, Finding } from '../../analysis/result.js';
-import { oncePer } from '../../support/memoize.js';
-import type { FindingKind } from '../../analysis/checks/finding-kind.js';
-import type { ChangedText, ToOld } from '../editing/change.js';
+import type { Analysis, Finding } from '../../analysis/result.ts';
+import { oncePer } from '../../support/memoize.ts';
+import type { FindingKind } from '../../analysis/checks/finding-kind.ts';
+import type { ChangedText, ToOld } from '../editing/change.ts';
 
 interface Comparison {
   /** The findings that the change is for are gone. */

@@ -1,11 +1,11 @@
 /* Judges what becomes of the producer after a failure that the unchanged program retries. */
-import { isGone } from '../../analysis/checks/recovery/fates/fate.js';
-import type { Analysis, EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
-import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/derived-facts.js';
-import { profileOf } from '../../clients/index.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf, isProcessExit } from '../../support/syntax/exits.js';
-import { isCanonicalName } from '../../taxonomy/index.js';
+import { isGone } from '../../analysis/checks/recovery/fates/fate.ts';
+import type { Analysis, EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.ts';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/derived-facts.ts';
+import { profileOf } from '../../clients/index.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf, isProcessExit } from '../../support/syntax/exits.ts';
+import { isCanonicalName } from '../../taxonomy/index.ts';
 import {
   LOSES_RECOVERY,
   NEEDS_REVIEW,
@@ -13,10 +13,10 @@ import {
   SAFE,
   weakest,
   type Applicability,
-} from '../applicability.js';
-import type { ToOld } from '../editing/change.js';
-import { enclosingStatement, statementsAfter } from '../editing/statements.js';
-import { errorOutcomesOf, inCallers } from './recovery.js';
+} from '../applicability.ts';
+import type { ToOld } from '../editing/change.ts';
+import { enclosingStatement, statementsAfter } from '../editing/statements.ts';
+import { errorOutcomesOf, inCallers } from './recovery.ts';
 
 /** This file leaves a broken producer as it is, so the callers in other files decide. */
 const LEFT_TO_CALLERS: Applicability = { ...NEEDS_REVIEW };

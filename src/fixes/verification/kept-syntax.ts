@@ -5,13 +5,13 @@
  *   (e) => isAbortable(e) ? abort() : { problem: e }    returns an object
  *   (e) => { problem: e }                               returns nothing
  */
-import { firstIndexWhere } from '../../support/first-index.js';
-import { oncePer } from '../../support/memoize.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { childrenOf, nodesIn } from '../../support/syntax/walk.js';
-import type { FixContext, Source } from '../candidate.js';
-import { ChangedText, isConsistent, type Change } from '../editing/change.js';
+import { firstIndexWhere } from '../../support/first-index.ts';
+import { oncePer } from '../../support/memoize.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { isFunction } from '../../support/syntax/node-kinds.ts';
+import { childrenOf, nodesIn } from '../../support/syntax/walk.ts';
+import type { FixContext, Source } from '../candidate.ts';
+import { ChangedText, isConsistent, type Change } from '../editing/change.ts';
 
 /** Old code that is still in one piece, apart from white space. Each part says how far it has moved. */
 type Stretch = { readonly range: TSESTree.Range; readonly shift: number }[];

@@ -8,13 +8,13 @@
  *
  * The conditions here hold for every rule and client. They cover the file, and the files that import it.
  */
-import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.js';
-import { breaksOnFailedSend } from '../../clients/derived-facts.js';
-import { profileOf } from '../../clients/index.js';
-import { DISCARDS_SEND, REUSES_PRODUCER, SAFE, SKIPS_RECORDS, type Applicability } from '../applicability.js';
-import type { Proposal } from '../candidate.js';
-import type { ToOld } from '../editing/change.js';
-import { errorOutcomesOf, inCallers, type Analyses, type Paths } from './recovery.js';
+import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.ts';
+import { breaksOnFailedSend } from '../../clients/derived-facts.ts';
+import { profileOf } from '../../clients/index.ts';
+import { DISCARDS_SEND, REUSES_PRODUCER, SAFE, SKIPS_RECORDS, type Applicability } from '../applicability.ts';
+import type { Proposal } from '../candidate.ts';
+import type { ToOld } from '../editing/change.ts';
+import { errorOutcomesOf, inCallers, type Analyses, type Paths } from './recovery.ts';
 
 /** Names the things of interest that a path does with a failure. */
 type Classifier = (outcome: ErrorOutcome) => readonly string[];

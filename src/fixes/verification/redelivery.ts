@@ -2,14 +2,14 @@
  * Checks that a fix does not make a consumer duplicate its output. If its callback throws, a consumer
  * delivers the record again, even if the transaction has committed its offset.
  */
-import { isGone } from '../../analysis/checks/recovery/fates/fate.js';
-import type { EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.js';
-import { enclosingTry } from '../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import type { Source } from '../candidate.js';
-import type { ToOld } from '../editing/change.js';
-import { isConsumerCallback } from '../preconditions/consumers.js';
-import { isSleep } from '../effects.js';
+import { isGone } from '../../analysis/checks/recovery/fates/fate.ts';
+import type { EntryPoint, ErrorOutcome, Finding } from '../../analysis/result.ts';
+import { enclosingTry } from '../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import type { Source } from '../candidate.ts';
+import type { ToOld } from '../editing/change.ts';
+import { isConsumerCallback } from '../preconditions/consumers.ts';
+import { isSleep } from '../effects.ts';
 
 /**
  * The code whose failure makes a consumer write its output twice, as offsets in the old text. New code has

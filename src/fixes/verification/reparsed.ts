@@ -1,9 +1,9 @@
 /* Parses the text that a fix would produce, so that it can be analysed. */
 import { extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
-import { linterClasses } from '../../analysis/project/linter.js';
-import { typescriptParser } from '../../analysis/project/typescript-parser.js';
-import type { Context, Source } from '../candidate.js';
+import { linterClasses } from '../../analysis/project/linter.ts';
+import { typescriptParser } from '../../analysis/project/typescript-parser.ts';
+import type { Context, Source } from '../candidate.ts';
 
 /** Parser options that refer to a project on disk. A changed text belongs to none. */
 const PROJECT_OPTIONS = [

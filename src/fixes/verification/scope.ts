@@ -11,12 +11,12 @@
  * selected together with it.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { Analysis, EntryPoint } from '../../analysis/result.js';
-import { oncePer } from '../../support/memoize.js';
-import type { FindingKind } from '../../analysis/checks/finding-kind.js';
-import { reachableFrom } from '../../support/work-list.js';
-import type { Proposal, Source } from '../candidate.js';
-import { hasFixProperty } from '../fix-properties.js';
+import type { Analysis, EntryPoint } from '../../analysis/result.ts';
+import { oncePer } from '../../support/memoize.ts';
+import type { FindingKind } from '../../analysis/checks/finding-kind.ts';
+import { reachableFrom } from '../../support/work-list.ts';
+import type { Proposal, Source } from '../candidate.ts';
+import { hasFixProperty } from '../fix-properties.ts';
 
 /** The part of a file that is analysed again. */
 export interface VerificationScope {

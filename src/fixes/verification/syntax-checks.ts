@@ -1,12 +1,12 @@
 /* Checks of a changed text that need no analysis. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { oncePer } from '../../support/memoize.js';
-import { alwaysLeaves } from '../../support/syntax/exits.js';
-import { walk } from '../../support/syntax/walk.js';
-import type { Source } from '../candidate.js';
-import type { ChangedText } from '../editing/change.js';
-import { isFirstOnLine, lineStart } from '../editing/layout.js';
-import { changesKeptCode } from './kept-syntax.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { oncePer } from '../../support/memoize.ts';
+import { alwaysLeaves } from '../../support/syntax/exits.ts';
+import { walk } from '../../support/syntax/walk.ts';
+import type { Source } from '../candidate.ts';
+import type { ChangedText } from '../editing/change.ts';
+import { isFirstOnLine, lineStart } from '../editing/layout.ts';
+import { changesKeptCode } from './kept-syntax.ts';
 
 /** Whether a statement is unreachable that is new or was reachable before. */
 const addsUnreachableCode = (before: Source, after: Source, changed: ChangedText): boolean =>

@@ -1,11 +1,11 @@
 /* Judges a fix that runs the user's recovery for more errors. */
-import { isGivenUp } from '../../analysis/checks/recovery/fates/fate.js';
-import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.js';
-import { breaksOnFailedSend } from '../../clients/derived-facts.js';
-import { REPLAYS_COMMIT, SAFE, UNRESOLVED, type Applicability } from '../applicability.js';
-import type { Proposal } from '../candidate.js';
-import type { ToOld } from '../editing/change.js';
-import { errorOutcomesOf } from './recovery.js';
+import { isGivenUp } from '../../analysis/checks/recovery/fates/fate.ts';
+import type { Analysis, ErrorOutcome, Finding } from '../../analysis/result.ts';
+import { breaksOnFailedSend } from '../../clients/derived-facts.ts';
+import { REPLAYS_COMMIT, SAFE, UNRESOLVED, type Applicability } from '../applicability.ts';
+import type { Proposal } from '../candidate.ts';
+import type { ToOld } from '../editing/change.ts';
+import { errorOutcomesOf } from './recovery.ts';
 
 /**
  * Whether unknown errors lead to a new producer. The recovery may exit on some paths, as when it cannot

@@ -1,19 +1,19 @@
 /* What to write instead of an error check that is never true. */
-import type { Finding } from '../../analysis/result.js';
-import { isAlternative } from '../../support/syntax/alternatives.js';
+import type { Finding } from '../../analysis/result.ts';
+import { isAlternative } from '../../support/syntax/alternatives.ts';
 import {
   constantsOf,
   neverOccurs,
   variantsInAnyStyle,
   type ErrorLayer,
   type ErrorVariant,
-} from '../../clients/index.js';
-import { similarTable } from '../../fixes/repairs/code-table.js';
-import { nearSpelling, rowNamed } from '../../fixes/rules/no-dead-error-check.js';
-import { categoryOf, type RowId } from '../../taxonomy/index.js';
-import { constantAccess, errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
-import { withRecovery } from './recovery-advice.js';
-import type { Advice } from './remedies.js';
+} from '../../clients/index.ts';
+import { similarTable } from '../../fixes/repairs/code-table.ts';
+import { nearSpelling, rowNamed } from '../../fixes/rules/no-dead-error-check.ts';
+import { categoryOf, type RowId } from '../../taxonomy/index.ts';
+import { constantAccess, errorSpellingOf, type ErrorSpelling } from './error-spelling.ts';
+import { withRecovery } from './recovery-advice.ts';
+import type { Advice } from './remedies.ts';
 
 const REMOVE = 'Check for an error that this client raises, or remove the check.';
 

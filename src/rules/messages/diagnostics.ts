@@ -3,8 +3,8 @@
  * here as they report.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { Finding } from '../../analysis/result.js';
-import { adviceText, remediesOf, type Advice } from './remedies.js';
+import type { Finding } from '../../analysis/result.ts';
+import { adviceText, remediesOf, type Advice } from './remedies.ts';
 
 /** A message, or a template for one with `{{placeholders}}`. */
 export interface Wording {

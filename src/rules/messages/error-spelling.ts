@@ -1,5 +1,5 @@
 /* How a client spells the error of a taxonomy row, for messages that name one. */
-import { onceByKey } from '../../support/memoize.js';
+import { onceByKey } from '../../support/memoize.ts';
 import {
   constantsOf,
   profileOf,
@@ -7,8 +7,8 @@ import {
   type ClientId,
   type ErrorLayer,
   type ErrorVariant,
-} from '../../clients/index.js';
-import type { Operation, RowId } from '../../taxonomy/index.js';
+} from '../../clients/index.ts';
+import type { Operation, RowId } from '../../taxonomy/index.ts';
 
 /** An error as the user's code would test for it. */
 export interface ErrorSpelling {

@@ -1,7 +1,7 @@
 /* Words a fix. ESLint gets a title, which an editor shows as one line of a menu. */
-import { FIX_KINDS, titleOf } from '../../fixes/fix-kinds.js';
-import type { Description } from '../../fixes/offers.js';
-import { filledIn } from './diagnostics.js';
+import { FIX_KINDS, titleOf } from '../../fixes/fix-kinds.ts';
+import type { Description } from '../../fixes/offers.ts';
+import { filledIn } from './diagnostics.ts';
 
 /** Short enough that every title has at most 200 characters. */
 const MAX_CODE_LENGTH = 50;

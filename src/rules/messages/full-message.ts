@@ -1,10 +1,10 @@
 /* Fills a rule's template with the words for a finding, and keeps the result short enough for one line. */
-import type { Finding } from '../../analysis/result.js';
-import type { Category } from '../../taxonomy/index.js';
-import { filledIn, joined, textsOf, wordingWith, type Wording } from './diagnostics.js';
-import { withFileNamesOnly } from './relative-places.js';
-import type { Advice } from './remedies.js';
-import { exampleOf, wordsOf } from './wording.js';
+import type { Finding } from '../../analysis/result.ts';
+import type { Category } from '../../taxonomy/index.ts';
+import { filledIn, joined, textsOf, wordingWith, type Wording } from './diagnostics.ts';
+import { withFileNamesOnly } from './relative-places.ts';
+import type { Advice } from './remedies.ts';
+import { exampleOf, wordsOf } from './wording.ts';
 
 /** An editor or a CI log shows a message as one line. */
 export const MAX_MESSAGE_LENGTH = 400;

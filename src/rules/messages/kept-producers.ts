@@ -1,9 +1,9 @@
 /* What `no-unrecovered-producer` and the notes of `check` say of a producer that is kept. */
-import type { KeptProducer } from '../../analysis/results/notes/kept-producers.js';
-import { relativePath } from '../../support/relative-path.js';
-import type { Wording } from './diagnostics.js';
-import { recoveryAfterAbort } from './recovery-advice.js';
-import type { Advice } from './remedies.js';
+import type { KeptProducer } from '../../analysis/results/notes/kept-producers.ts';
+import { relativePath } from '../../support/relative-path.ts';
+import type { Wording } from './diagnostics.ts';
+import { recoveryAfterAbort } from './recovery-advice.ts';
+import type { Advice } from './remedies.ts';
 
 const PROBLEM = '{{danger}}, and no recovery was found{{reaction}}.';
 

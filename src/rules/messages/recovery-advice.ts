@@ -9,10 +9,10 @@
  * - After "any error in the transaction", they left the begin outside the `try`.
  * - After a remedy for only the reported operation, they kept a broken producer after the others.
  */
-import type { Finding } from '../../analysis/result.js';
-import { canResumeCommit, closeMethodOf, possibleClients } from '../../clients/derived-facts.js';
-import { profileOf } from '../../clients/index.js';
-import { advice, askingFor, EXIT, remediesOf, type Advice } from './remedies.js';
+import type { Finding } from '../../analysis/result.ts';
+import { canResumeCommit, closeMethodOf, possibleClients } from '../../clients/derived-facts.ts';
+import { profileOf } from '../../clients/index.ts';
+import { advice, askingFor, EXIT, remediesOf, type Advice } from './remedies.ts';
 
 /** What the choice of a remedy depends on. */
 export type Situation = Pick<

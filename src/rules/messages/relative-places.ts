@@ -3,8 +3,8 @@
  * names every file from the working directory: `libs/bus.js:8`.
  */
 import { basename } from 'node:path';
-import type { Finding, RemoteLocation } from '../../analysis/result.js';
-import { relativePath } from '../../support/relative-path.js';
+import type { Finding, RemoteLocation } from '../../analysis/result.ts';
+import { relativePath } from '../../support/relative-path.ts';
 
 export const placeRelativeTo = <Place extends Partial<RemoteLocation>>(
   folder: string,

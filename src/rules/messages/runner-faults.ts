@@ -1,5 +1,5 @@
 /* The printed runners that are known to lose or duplicate records. */
-import { runnerCommentIn, type RunnerComment } from '../../analysis/project/runner-comment.js';
+import { runnerCommentIn, type RunnerComment } from '../../analysis/project/runner-comment.ts';
 
 /** For each client and version of a generated runner, its worst fault. */
 export const RUNNER_FAULTS: readonly (readonly [RunnerComment['client'], version: string, fault: string])[] =

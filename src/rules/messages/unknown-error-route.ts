@@ -2,9 +2,9 @@
  * Tells where unknown errors go in a handler that ends with a `switch` or a chain of `if`s, and has no
  * default.
  */
-import type { Decision, Finding } from '../../analysis/result.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { listedErrorsOf } from '../../support/syntax/listed-errors.js';
+import type { Decision, Finding } from '../../analysis/result.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { listedErrorsOf } from '../../support/syntax/listed-errors.ts';
 
 /** The value of a condition for the unknown errors. Undefined if they do not reach it. */
 function valueOf(condition: TSESTree.Node, decisions: readonly Decision[]): boolean | undefined {

@@ -1,16 +1,16 @@
 /* The phrases that fill the placeholders of the rules' messages. */
-import type { Finding, NamedError, RemoteLocation } from '../../analysis/result.js';
-import { methodsOf, profileOf, type ErrorVariant } from '../../clients/index.js';
-import { categoryOfError } from '../../clients/overrides.js';
-import { breaksOnFailedSend, commitsWithCallback } from '../../clients/derived-facts.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
-import { enclosingFunction } from '../../support/syntax/enclosing.js';
-import { isFunction } from '../../support/syntax/node-kinds.js';
-import { lastNameOf } from '../../support/syntax/static-name.js';
-import { categoryOf, rowOf, type Category, type RowId } from '../../taxonomy/index.js';
-import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.js';
-import { coversCommitInDoubt, recoveryAdvice, recoveryAfterAbort, withRecovery } from './recovery-advice.js';
-import { advice, type Advice } from './remedies.js';
+import type { Finding, NamedError, RemoteLocation } from '../../analysis/result.ts';
+import { methodsOf, profileOf, type ErrorVariant } from '../../clients/index.ts';
+import { categoryOfError } from '../../clients/overrides.ts';
+import { breaksOnFailedSend, commitsWithCallback } from '../../clients/derived-facts.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
+import { enclosingFunction } from '../../support/syntax/enclosing.ts';
+import { isFunction } from '../../support/syntax/node-kinds.ts';
+import { lastNameOf } from '../../support/syntax/static-name.ts';
+import { categoryOf, rowOf, type Category, type RowId } from '../../taxonomy/index.ts';
+import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.ts';
+import { coversCommitInDoubt, recoveryAdvice, recoveryAfterAbort, withRecovery } from './recovery-advice.ts';
+import { advice, type Advice } from './remedies.ts';
 
 /** These only lead to an operation, as in `send.call(producer)`, and are not its name. */
 const INDIRECT_CALLS: readonly string[] = ['call', 'apply', 'then', 'catch', 'map', 'forEach', 'on'];

@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
-import { lastNameOf } from './static-name.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
+import { lastNameOf } from './static-name.ts';
 
 /** The values that a test compares with: those of a chain of comparisons, of a list or of a `switch`. */
 function valuesIn(test: TSESTree.Node | null): readonly TSESTree.Node[] {

@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.js';
-import { unwrapped } from './unwrapped.js';
-import { isReassigned, variableOf } from './variables.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.ts';
+import { unwrapped } from './unwrapped.ts';
+import { isReassigned, variableOf } from './variables.ts';
 
 type Constant = number | boolean;
 

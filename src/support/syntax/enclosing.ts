@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
-import { isClass, isFunction, isLoop, type ClassNode, type FunctionNode } from './node-kinds.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
+import { isClass, isFunction, isLoop, type ClassNode, type FunctionNode } from './node-kinds.ts';
 
 /** Whether a node lies within another. */
 export const contains = (outer: TSESTree.Node, inner: TSESTree.Node): boolean =>

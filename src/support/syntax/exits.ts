@@ -1,8 +1,8 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
-import { nestedStatements } from './nested-statements.js';
-import { isLoop } from './node-kinds.js';
-import { calledMethod } from './static-name.js';
-import { unwrapped } from './unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
+import { nestedStatements } from './nested-statements.ts';
+import { isLoop } from './node-kinds.ts';
+import { calledMethod } from './static-name.ts';
+import { unwrapped } from './unwrapped.ts';
 
 /** Whether a statement never completes normally: every path throws, returns, jumps or exits the process. */
 export function alwaysLeaves(node: TSESTree.Node): boolean {

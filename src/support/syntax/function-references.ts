@@ -1,10 +1,10 @@
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.js';
-import { enclosingClass } from './enclosing.js';
-import { isFunction, type FunctionNode } from './node-kinds.js';
-import { memberName, staticName } from './static-name.js';
-import { unwrapped, wrapped } from './unwrapped.js';
-import { isDeclaredAsExport, isReassigned, resolved, variableOf } from './variables.js';
-import { walk } from './walk.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.ts';
+import { enclosingClass } from './enclosing.ts';
+import { isFunction, type FunctionNode } from './node-kinds.ts';
+import { memberName, staticName } from './static-name.ts';
+import { unwrapped, wrapped } from './unwrapped.ts';
+import { isDeclaredAsExport, isReassigned, resolved, variableOf } from './variables.ts';
+import { walk } from './walk.ts';
 
 /**
  * Every expression that refers to a function: the reads of its name, the members that name a private method,

@@ -1,7 +1,7 @@
-import { reachableFrom } from '../work-list.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.js';
-import { unwrapped } from './unwrapped.js';
-import { variableOf } from './variables.js';
+import { reachableFrom } from '../work-list.ts';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.ts';
+import { unwrapped } from './unwrapped.ts';
+import { variableOf } from './variables.ts';
 
 /** The specifier of the import that an expression derives from, through members, calls and initialisers. */
 export function importedFrom(source: Source, expression: TSESTree.Node): string | undefined {

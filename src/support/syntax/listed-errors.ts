@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
 
 const chainOf = (node: TSESTree.Node | null | undefined): TSESTree.IfStatement[] =>
   node?.type === T.IfStatement ? [node, ...chainOf(node.alternate)] : [];

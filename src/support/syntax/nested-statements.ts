@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
 
 /**
  * The statements directly inside a statement, and the head of a `for` loop. Functions and classes are not

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
 
 export type FunctionNode =
   TSESTree.FunctionDeclaration | TSESTree.FunctionExpression | TSESTree.ArrowFunctionExpression;

@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
-import type { FunctionNode } from './node-kinds.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
+import type { FunctionNode } from './node-kinds.ts';
 
 /** The parameters that receive arguments, which excludes TypeScript's `this` parameter. */
 export function parametersOf({ params }: FunctionNode): readonly TSESTree.Parameter[] {

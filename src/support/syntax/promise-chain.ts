@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
-import { calledMethod } from './static-name.js';
-import { unwrapped, wrapped } from './unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
+import { calledMethod } from './static-name.ts';
+import { unwrapped, wrapped } from './unwrapped.ts';
 
 /** Whether a node calls `then`, `catch` or `finally`. */
 export const isChainCall = (node: TSESTree.Node): boolean =>

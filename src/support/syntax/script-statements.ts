@@ -1,4 +1,4 @@
-import type { TSESTree } from './estree.js';
+import type { TSESTree } from './estree.ts';
 
 /** The nodes of svelte-eslint-parser that hold statements: a `<script>` element, and `$: statement`. */
 const SVELTE_PARENTS: ReadonlySet<string> = new Set(['SvelteScriptElement', 'SvelteReactiveStatement']);

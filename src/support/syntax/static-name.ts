@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
-import { unwrapped } from './unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
+import { unwrapped } from './unwrapped.ts';
 
 /** The name of a property key that does not depend on a run-time value; `#x` for a private name. */
 export function staticName(key: TSESTree.Node, computed: boolean): string | undefined {

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
 
 /** An expression without TypeScript's wrappers, which do not change its value. */
 export function withoutWrappers(node: TSESTree.Node): TSESTree.Node {

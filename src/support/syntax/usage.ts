@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
-import { memberName } from './static-name.js';
-import { wrapped } from './unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
+import { memberName } from './static-name.ts';
+import { wrapped } from './unwrapped.ts';
 
 /** Whether an expression is the operand of `await`. */
 export const isAwaited = (node: TSESTree.Node): boolean => wrapped(node).parent?.type === T.AwaitExpression;

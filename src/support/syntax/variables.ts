@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type Source, type TSESLint, type TSESTree } from './estree.js';
-import { unwrapped } from './unwrapped.js';
-import { hasType } from './node-kinds.js';
+import { AST_NODE_TYPES as T, type Source, type TSESLint, type TSESTree } from './estree.ts';
+import { unwrapped } from './unwrapped.ts';
+import { hasType } from './node-kinds.ts';
 
 export type ScopeVariable = TSESLint.Scope.Variable;
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { CASES, rowOf } from '../../../scripts/bench/large.js';
+import { CASES, rowOf } from '../../../scripts/bench/large.ts';
 import LARGE_PROJECTS from '../../../scripts/compare/large-projects.json' with { type: 'json' };
 
 const cost = (elapsed: number) => ({ elapsed, time: 2 * elapsed });

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { root } from '../../../scripts/root.js';
+import { root } from '../../../scripts/root.ts';
 
 it.for([
   ['--help', 0, 'stdout', /^Usage: npm run bench/],

@@ -2,15 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { matchLabels, serviceAccuracy } from '../../../scripts/compare/accuracy.js';
-import { differencesText } from '../../../scripts/compare/differences.js';
-import { checkoutOf, type Repository } from '../../../scripts/compare/repositories.js';
-import { runCheck, type CheckRun } from '../../../scripts/compare/run-check.js';
-import { git } from '../../../scripts/revisions.js';
-import { root } from '../../../scripts/root.js';
-import type { Report } from '../../../src/cli/check/result.js';
-import { FLOATING, RULE } from '../../harness/checked.js';
-import { project } from '../../harness/temporary-project.js';
+import { matchLabels, serviceAccuracy } from '../../../scripts/compare/accuracy.ts';
+import { differencesText } from '../../../scripts/compare/differences.ts';
+import { checkoutOf, type Repository } from '../../../scripts/compare/repositories.ts';
+import { runCheck, type CheckRun } from '../../../scripts/compare/run-check.ts';
+import { git } from '../../../scripts/revisions.ts';
+import { root } from '../../../scripts/root.ts';
+import type { Report } from '../../../src/cli/check/result.ts';
+import { FLOATING, RULE } from '../../harness/checked.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 const REPORT: Report = {
   file: 'a.js',

@@ -5,9 +5,9 @@
 import { cpSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { checked, read } from '../../harness/checked.js';
-import { harmsOfJavaFixes } from '../../harness/fixes/java-suggestions.js';
-import { project } from '../../harness/temporary-project.js';
+import { checked, read } from '../../harness/checked.ts';
+import { harmsOfJavaFixes } from '../../harness/fixes/java-suggestions.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 const RULES = {
   resend: ['no-transactional-send-retry'],

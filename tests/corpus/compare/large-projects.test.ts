@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { largeProjectFigures } from '../../../scripts/compare/large-figures.js';
-import { measureLargeProject, type LargeProject } from '../../../scripts/compare/large-projects.js';
-import { root } from '../../../scripts/root.js';
-import { FLOATING, read, RULE } from '../../harness/checked.js';
-import { project } from '../../harness/temporary-project.js';
+import { largeProjectFigures } from '../../../scripts/compare/large-figures.ts';
+import { measureLargeProject, type LargeProject } from '../../../scripts/compare/large-projects.ts';
+import { root } from '../../../scripts/root.ts';
+import { FLOATING, read, RULE } from '../../harness/checked.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 const ORIGINAL = `/*${FLOATING}*/`;
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');

@@ -1,9 +1,9 @@
 /* Scores the main rules on short files, written and labelled by models that had not seen the plugin. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { MAIN_RULES } from '../../harness/main-rules.js';
-import type { Label } from '../../harness/labelled-programs.js';
-import { lint, type Report } from '../../harness/lint.js';
+import { MAIN_RULES } from '../../harness/main-rules.ts';
+import type { Label } from '../../harness/labelled-programs.ts';
+import { lint, type Report } from '../../harness/lint.ts';
 
 const read = (file: string): string =>
   readFileSync(new URL(`../fixtures/scratch/${file}`, import.meta.url), 'utf8');

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { entriesOf, linesOf } from '../../../scripts/compare/entries.js';
-import { checkServices } from '../../../scripts/compare/services.js';
-import { root } from '../../../scripts/root.js';
+import { entriesOf, linesOf } from '../../../scripts/compare/entries.ts';
+import { checkServices } from '../../../scripts/compare/services.ts';
+import { root } from '../../../scripts/root.ts';
 
 it('the services get the recorded results (after an intended change, run npx vitest run tests/corpus/compare/services.test.ts -u)', async () => {
   const run = await checkServices(root);

@@ -1,7 +1,7 @@
 // Steps do not depend on the machine, so they show a slowdown without timing anything.
 import { expect, it } from 'vitest';
-import { checkServices, LARGE_SERVICES } from '../../../scripts/compare/services.js';
-import { root } from '../../../scripts/root.js';
+import { checkServices, LARGE_SERVICES } from '../../../scripts/compare/services.ts';
+import { root } from '../../../scripts/root.ts';
 
 const MAX_STEPS = 160_000;
 const MAX_MEDIAN_STEPS = 30_000;

@@ -4,9 +4,9 @@
  */
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { fixesIn, harmsOfJavaFixes, hasJavaApi } from '../../harness/fixes/java-suggestions.js';
-import { labelledPrograms } from '../../harness/labelled-programs.js';
-import { messagesOf } from '../../harness/lint.js';
+import { fixesIn, harmsOfJavaFixes, hasJavaApi } from '../../harness/fixes/java-suggestions.ts';
+import { labelledPrograms } from '../../harness/labelled-programs.ts';
+import { messagesOf } from '../../harness/lint.ts';
 
 const PROGRAMS = labelledPrograms.filter(({ text, labels }) => labels.length > 0 && hasJavaApi(text));
 

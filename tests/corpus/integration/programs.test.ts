@@ -1,13 +1,13 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { rules } from '../../../src/rules/index.js';
-import { harmfulAdviceIn } from '../../harness/harmful-advice.js';
-import { labelledPrograms, PROGRAMS_ROOT, type Label } from '../../harness/labelled-programs.js';
-import { lint, type Report } from '../../harness/lint.js';
-import { expectConsistent } from '../../harness/map/consistency.js';
-import { lintedAndMapped } from '../../harness/map/map-of.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
+import { rules } from '../../../src/rules/index.ts';
+import { harmfulAdviceIn } from '../../harness/harmful-advice.ts';
+import { labelledPrograms, PROGRAMS_ROOT, type Label } from '../../harness/labelled-programs.ts';
+import { lint, type Report } from '../../harness/lint.ts';
+import { expectConsistent } from '../../harness/map/consistency.ts';
+import { lintedAndMapped } from '../../harness/map/map-of.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
 
 const covers = ({ rule, lines: [first, last] }: Label, report: Report): boolean =>
   rule === report.rule && first <= report.line && report.line <= last;

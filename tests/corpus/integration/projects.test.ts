@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { fixesIn, harmsOfJavaFixes } from '../../harness/fixes/java-suggestions.js';
-import { TestProject } from '../../harness/linted-project.js';
-import { labelledProjects } from '../../harness/labelled-projects.js';
+import { fixesIn, harmsOfJavaFixes } from '../../harness/fixes/java-suggestions.ts';
+import { TestProject } from '../../harness/linted-project.ts';
+import { labelledProjects } from '../../harness/labelled-projects.ts';
 
 it.each(labelledProjects)('$name gets the labelled reports', ({ files, labels }) => {
   const project = new TestProject(files);

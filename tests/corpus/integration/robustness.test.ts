@@ -3,11 +3,11 @@ import { parse } from '@typescript-eslint/parser';
 import type { TSESTree } from '@typescript-eslint/utils';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { rules } from '../../../src/rules/index.js';
-import { labelledPrograms } from '../../harness/labelled-programs.js';
-import { lint, parses } from '../../harness/lint.js';
-import { sourceOf } from '../../harness/source-of.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
+import { rules } from '../../../src/rules/index.ts';
+import { labelledPrograms } from '../../harness/labelled-programs.ts';
+import { lint, parses } from '../../harness/lint.ts';
+import { sourceOf } from '../../harness/source-of.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
 
 /** A transaction of kafkajs around whatever code, so that the analysis enters it. */
 const around = (code: string): string => `

@@ -2,8 +2,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
-import { fixedMistakes } from './fixed-mistakes.js';
+import { lint } from '../../harness/lint.ts';
+import { fixedMistakes } from './fixed-mistakes.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 const source = path.join(root, 'examples/enrichment-pipeline/src');
@@ -20,7 +20,11 @@ class FakeProducer {
   readonly calls: string[] = [];
   readonly offsets: unknown[] = [];
 
-  constructor(readonly failures: Partial<Record<Operation, Error>> = {}) {}
+  readonly failures: Partial<Record<Operation, Error>>;
+
+  constructor(failures: Partial<Record<Operation, Error>> = {}) {
+    this.failures = failures;
+  }
 
   #answer(operation: Operation, done: Done): void {
     this.calls.push(operation);

@@ -1,10 +1,10 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../../src/cli/check/result.js';
-import { invoked } from '../../harness/invoked.js';
-import { project } from '../../harness/temporary-project.js';
-import { lint } from '../../harness/lint.js';
+import type { CheckResult } from '../../../src/cli/check/result.ts';
+import { invoked } from '../../harness/invoked.ts';
+import { project } from '../../harness/temporary-project.ts';
+import { lint } from '../../harness/lint.ts';
 
 const examples = path.resolve(import.meta.dirname, '../../../examples');
 const services = ['order-service', 'enrichment-pipeline'];

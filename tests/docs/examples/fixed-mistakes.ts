@@ -1,7 +1,7 @@
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { checked } from '../../harness/checked.js';
+import { checked } from '../../harness/checked.ts';
 
 /** The rules whose suggestions are applied. Those of the others leave something to do. */
 const RULES = ['no-abort-after-commit', 'no-unguarded-abort', 'require-next-offset'];

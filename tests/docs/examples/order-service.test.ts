@@ -4,8 +4,8 @@ import { pathToFileURL } from 'node:url';
 import kafkajs from 'kafkajs';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { FakeProducer, type Failures } from './fake-kafkajs.js';
-import { fixedMistakes } from './fixed-mistakes.js';
+import { FakeProducer, type Failures } from './fake-kafkajs.ts';
+import { fixedMistakes } from './fixed-mistakes.ts';
 
 const { KafkaJSNumberOfRetriesExceeded, KafkaJSProtocolError } = kafkajs;
 

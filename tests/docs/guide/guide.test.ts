@@ -6,17 +6,17 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { recipeSource } from '../../../scripts/build/recipe-source.js';
-import { CLIENT_RECIPE_NAMES } from '../../../src/cli/recipes.js';
-import { profileOf } from '../../../src/clients/index.js';
-import { sampleOf } from '../../harness/thoroughness.js';
-import { fakes } from '../../harness/oracle/fakes/index.js';
-import { isPropagated, violationsOf, type Invariant } from '../../harness/oracle/invariants.js';
-import { compiledProgram } from '../../harness/oracle/program.js';
-import { run, type Driver } from '../../harness/oracle/run.js';
-import type { Fault, Trace } from '../../harness/oracle/trace.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
-import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../../harness/runner/runners.js';
+import { recipeSource } from '../../../scripts/build/recipe-source.ts';
+import { CLIENT_RECIPE_NAMES } from '../../../src/cli/recipes.ts';
+import { profileOf } from '../../../src/clients/index.ts';
+import { sampleOf } from '../../harness/thoroughness.ts';
+import { fakes } from '../../harness/oracle/fakes/index.ts';
+import { isPropagated, violationsOf, type Invariant } from '../../harness/oracle/invariants.ts';
+import { compiledProgram } from '../../harness/oracle/program.ts';
+import { run, type Driver } from '../../harness/oracle/run.ts';
+import type { Fault, Trace } from '../../harness/oracle/trace.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
+import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../../harness/runner/runners.ts';
 
 /**
  * Invariants about one call of a function. A pipeline works on after `run` has returned, and may send again

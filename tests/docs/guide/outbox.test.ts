@@ -6,8 +6,8 @@ import { EventEmitter } from 'node:events';
 import { compileFunction } from 'node:vm';
 import ts from 'typescript';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { RELAY } from '../../harness/outbox-page.js';
-import { OutboxTable, type Relay } from '../../harness/outbox-table.js';
+import { RELAY } from '../../harness/outbox-page.ts';
+import { OutboxTable, type Relay } from '../../harness/outbox-table.ts';
 
 const code = ts.transpile(RELAY, {
   module: ts.ModuleKind.CommonJS,

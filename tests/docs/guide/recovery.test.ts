@@ -4,20 +4,20 @@ import { compileFunction } from 'node:vm';
 import type { Producer, ProducerRecord } from 'kafkajs';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { profileOf } from '../../../src/clients/index.js';
-import { checked } from '../../harness/checked.js';
-import { project } from '../../harness/temporary-project.js';
-import { fakes } from '../../harness/oracle/fakes/index.js';
-import { compiledProgram } from '../../harness/oracle/program.js';
-import { run } from '../../harness/oracle/run.js';
-import type { Fault as InjectedError } from '../../harness/oracle/trace.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
+import { profileOf } from '../../../src/clients/index.ts';
+import { checked } from '../../harness/checked.ts';
+import { project } from '../../harness/temporary-project.ts';
+import { fakes } from '../../harness/oracle/fakes/index.ts';
+import { compiledProgram } from '../../harness/oracle/program.ts';
+import { run } from '../../harness/oracle/run.ts';
+import type { Fault as InjectedError } from '../../harness/oracle/trace.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
 import {
   KafkajsCluster,
   MESSAGE_TOO_LARGE,
   NETWORK_EXCEPTION,
   REQUEST_TIMED_OUT,
-} from '../../harness/runner/kafkajs-cluster.js';
+} from '../../harness/runner/kafkajs-cluster.ts';
 
 const PAGE = readFileSync(new URL('../../../docs/recovery.md', import.meta.url), 'utf8');
 

@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { compiledProgram } from '../../harness/oracle/program.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
-import { KafkajsCluster, REQUEST_TIMED_OUT } from '../../harness/runner/kafkajs-cluster.js';
-import { exampleFile, RUNNER_SPECIFIER, runnerExports } from '../../harness/runner/runners.js';
+import plugin from '../../../src/index.ts';
+import { compiledProgram } from '../../harness/oracle/program.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
+import { KafkajsCluster, REQUEST_TIMED_OUT } from '../../harness/runner/kafkajs-cluster.ts';
+import { exampleFile, RUNNER_SPECIFIER, runnerExports } from '../../harness/runner/runners.ts';
 
 type Call = (...args: unknown[]) => Promise<unknown>;
 

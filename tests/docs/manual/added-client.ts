@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Linter } from 'eslint';
-import type { Behaviour } from '../../../src/clients/index.js';
-import { project } from '../../harness/temporary-project.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
+import type { Behaviour } from '../../../src/clients/index.ts';
+import { project } from '../../harness/temporary-project.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 

@@ -3,10 +3,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../harness/checked.js';
-import { invoked } from '../../harness/invoked.js';
-import { project } from '../../harness/temporary-project.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
+import { checked } from '../../harness/checked.ts';
+import { invoked } from '../../harness/invoked.ts';
+import { project } from '../../harness/temporary-project.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 const PAGE = readFileSync(path.join(root, 'docs/development/architecture.md'), 'utf8');

@@ -3,18 +3,18 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Report } from '../../../src/cli/check/result.js';
-import { rules } from '../../../src/rules/index.js';
-import { MAIN_RULES } from '../../harness/main-rules.js';
-import { checked } from '../../harness/checked.js';
-import { project } from '../../harness/temporary-project.js';
-import { changesIn } from '../../harness/manual/documented-changes.js';
+import type { Report } from '../../../src/cli/check/result.ts';
+import { rules } from '../../../src/rules/index.ts';
+import { MAIN_RULES } from '../../harness/main-rules.ts';
+import { checked } from '../../harness/checked.ts';
+import { project } from '../../harness/temporary-project.ts';
+import { changesIn } from '../../harness/manual/documented-changes.ts';
 import {
   blocksUnder,
   documentOf,
   MAIN_RULES_REFERENCE,
   type Block,
-} from '../../harness/manual/rule-documents.js';
+} from '../../harness/manual/rule-documents.ts';
 
 const FIXES_PAGE = readFileSync(path.join(import.meta.dirname, '../../../docs/fixes.md'), 'utf8');
 

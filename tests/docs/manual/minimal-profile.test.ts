@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { messagesWithClient, MINIMAL_PROFILE, publisher, sourcesWithClient } from './added-client.js';
+import { messagesWithClient, MINIMAL_PROFILE, publisher, sourcesWithClient } from './added-client.ts';
 
 it("compiles with the project's options", () => {
   const folder = sourcesWithClient();

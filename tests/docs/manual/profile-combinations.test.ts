@@ -1,7 +1,7 @@
 /* A new client may combine facts that no shipped client does. The advice must be right for it too. */
 import type { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import { messagesWithClient, publisher } from './added-client.js';
+import { messagesWithClient, publisher } from './added-client.ts';
 
 const IS_TIMEOUT = "error.name === 'TimeoutException'";
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { splitIntoGroups } from '../../../scripts/docs/rule-groups.js';
-import { rules } from '../../../src/rules/index.js';
-import { MAIN_RULES } from '../../harness/main-rules.js';
+import { splitIntoGroups } from '../../../scripts/docs/rule-groups.ts';
+import { rules } from '../../../src/rules/index.ts';
+import { MAIN_RULES } from '../../harness/main-rules.ts';
 
 it("puts the main rules in the README's first group, and every rule in some group", () => {
   const groups = splitIntoGroups(Object.entries(rules)).map((group) => group.rules.map(([name]) => name));

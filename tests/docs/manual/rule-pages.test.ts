@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { ADVISORY_RULES } from '../../../src/cli/check/result.js';
-import { RECIPE_PAGES } from '../../../src/cli/recipes.js';
-import { rules } from '../../../src/rules/index.js';
-import { MAIN_RULES } from '../../harness/main-rules.js';
-import { lint } from '../../harness/lint.js';
-import { blocksUnder, brokerExamplesOf, documentOf } from '../../harness/manual/rule-documents.js';
-import { exampleFile } from '../../harness/runner/runners.js';
+import { ADVISORY_RULES } from '../../../src/cli/check/result.ts';
+import { RECIPE_PAGES } from '../../../src/cli/recipes.ts';
+import { rules } from '../../../src/rules/index.ts';
+import { MAIN_RULES } from '../../harness/main-rules.ts';
+import { lint } from '../../harness/lint.ts';
+import { blocksUnder, brokerExamplesOf, documentOf } from '../../harness/manual/rule-documents.ts';
+import { exampleFile } from '../../harness/runner/runners.ts';
 
 // Code that reaches a limit is too long for a page.
 const withExamples = Object.keys(rules).filter((name) => name !== 'require-complete-analysis');

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { settingsOf } from '../../../src/settings.js';
+import plugin from '../../../src/index.ts';
+import { settingsOf } from '../../../src/settings.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const text = readFileSync(resolve(root, 'docs', 'configuration.md'), 'utf8');

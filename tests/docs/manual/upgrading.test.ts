@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { project } from '../../harness/temporary-project.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
+import { project } from '../../harness/temporary-project.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
 
 const PAGE = readFileSync(new URL('../../../docs/upgrading.md', import.meta.url), 'utf8');
 

@@ -3,7 +3,7 @@
  * each call that KIP-1050 forbids.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Position } from '../../harness/java-recipes.js';
+import type { Position } from '../../harness/java-recipes.ts';
 
 type ProducerCall = 'create' | 'init' | 'begin' | 'send' | 'sendOffsets' | 'commit' | 'abort' | 'close';
 export type Call = ProducerCall | 'poll' | 'groupMetadata' | 'seek' | 'closeConsumer';
@@ -111,7 +111,11 @@ class FakeProducer {
   private pendingOffsets: Position[] = [];
   private hiddenFault: Fault | undefined;
 
-  constructor(private readonly client: FakeJavaClient) {}
+  private readonly client: FakeJavaClient;
+
+  constructor(client: FakeJavaClient) {
+    this.client = client;
+  }
 
   initTransactions(): Promise<void> {
     return this.execute('init', 'ready');

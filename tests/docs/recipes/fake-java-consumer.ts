@@ -1,7 +1,7 @@
 /* A consumer with the Java client's API, on the broker of a `FakeJavaClient`. An abort does not move it. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Input, Position } from '../../harness/java-recipes.js';
-import { GROUP, type Call, type FakeJavaClient } from './fake-java-client.js';
+import type { Input, Position } from '../../harness/java-recipes.ts';
+import { GROUP, type Call, type FakeJavaClient } from './fake-java-client.ts';
 
 const MAX_POLL_RECORDS = 3;
 
@@ -12,16 +12,25 @@ export class FakeJavaConsumer {
   private hasPolled = false;
   private readonly positions: Map<number, bigint>;
 
+  private readonly client: FakeJavaClient;
+  private readonly inputs: readonly Input[];
+  private readonly onEnd: () => void;
+  private readonly offsetOf: (offset: bigint) => unknown;
+
   /**
    * @param onEnd - Called by each poll that finds no input.
    * @param offsetOf - Converts an offset to the type in which the wrapper gives it.
    */
   constructor(
-    private readonly client: FakeJavaClient,
-    private readonly inputs: readonly Input[],
-    private readonly onEnd: () => void,
-    private readonly offsetOf: (offset: bigint) => unknown = BigInt,
+    client: FakeJavaClient,
+    inputs: readonly Input[],
+    onEnd: () => void,
+    offsetOf: (offset: bigint) => unknown = BigInt,
   ) {
+    this.client = client;
+    this.inputs = inputs;
+    this.onEnd = onEnd;
+    this.offsetOf = offsetOf;
     this.positions = new Map(client.offsets);
   }
 

@@ -5,8 +5,8 @@
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
-import { javaRecipeCode, loadJavaRecipe, type Publisher } from '../../harness/java-recipes.js';
-import { OutboxTable } from '../../harness/outbox-table.js';
+import { javaRecipeCode, loadJavaRecipe, type Publisher } from '../../harness/java-recipes.ts';
+import { OutboxTable } from '../../harness/outbox-table.ts';
 import {
   ABORTABLE,
   ERRORS,
@@ -15,7 +15,7 @@ import {
   TIMEOUT,
   WRAPPED_ABORTABLE,
   type Fault,
-} from './fake-java-client.js';
+} from './fake-java-client.ts';
 
 const CODE = {
   publisher: await javaRecipeCode('publisher'),

@@ -3,7 +3,7 @@
  * tests/system/broker runs it on a real one.
  */
 import { describe, expect, it, vi } from 'vitest';
-import { javaRecipeCode, loadJavaRecipe, type Input } from '../../harness/java-recipes.js';
+import { javaRecipeCode, loadJavaRecipe, type Input } from '../../harness/java-recipes.ts';
 import {
   ABORTABLE,
   ERRORS,
@@ -12,8 +12,8 @@ import {
   TIMEOUT,
   WRAPPED_ABORTABLE,
   type Fault,
-} from './fake-java-client.js';
-import { FakeJavaConsumer } from './fake-java-consumer.js';
+} from './fake-java-client.ts';
+import { FakeJavaConsumer } from './fake-java-consumer.ts';
 
 const CODE = await javaRecipeCode('consumer');
 

@@ -3,17 +3,17 @@
 
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
-import { profileOf, type ErrorVariant } from '../../../src/clients/index.js';
-import { categoryOfError } from '../../../src/clients/overrides.js';
-import { categoryOf, type Operation } from '../../../src/taxonomy/index.js';
-import { errorOf } from '../../harness/oracle/fakes/error-of.js';
-import { fakes } from '../../harness/oracle/fakes/index.js';
-import { compiledProgram, plainProgram, type Program } from '../../harness/oracle/program.js';
-import { run } from '../../harness/oracle/run.js';
-import type { Fault, Trace } from '../../harness/oracle/trace.js';
-import { printed } from './printed.js';
-import { DIALECTS } from '../../harness/runner/programs.js';
-import { RUNNER_CLIENTS, RUNNER_SPECIFIER } from '../../harness/runner/runners.js';
+import { profileOf, type ErrorVariant } from '../../../src/clients/index.ts';
+import { categoryOfError } from '../../../src/clients/overrides.ts';
+import { categoryOf, type Operation } from '../../../src/taxonomy/index.ts';
+import { errorOf } from '../../harness/oracle/fakes/error-of.ts';
+import { fakes } from '../../harness/oracle/fakes/index.ts';
+import { compiledProgram, plainProgram, type Program } from '../../harness/oracle/program.ts';
+import { run } from '../../harness/oracle/run.ts';
+import type { Fault, Trace } from '../../harness/oracle/trace.ts';
+import { printed } from './printed.ts';
+import { DIALECTS } from '../../harness/runner/programs.ts';
+import { RUNNER_CLIENTS, RUNNER_SPECIFIER } from '../../harness/runner/runners.ts';
 
 const require = createRequire(import.meta.url);
 

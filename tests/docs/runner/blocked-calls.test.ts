@@ -6,8 +6,8 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
-import { project } from '../../harness/temporary-project.js';
-import { printed } from './printed.js';
+import { project } from '../../harness/temporary-project.ts';
+import { printed } from './printed.ts';
 
 const MOCKS = {
   confluent: `const createProducer = (id = ++producers) => ({

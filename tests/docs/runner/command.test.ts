@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { CLIENT_TYPES } from '../../harness/client-types.js';
+import { CLIENT_TYPES } from '../../harness/client-types.ts';
 import ownManifest from '../../../package.json' with { type: 'json' };
-import { invoked } from '../../harness/invoked.js';
-import { project } from '../../harness/temporary-project.js';
-import { FORMS, printed } from './printed.js';
-import { RUNNER_CLIENTS, runnerFile, runnerSource, type RunnerClient } from '../../harness/runner/runners.js';
+import { invoked } from '../../harness/invoked.ts';
+import { project } from '../../harness/temporary-project.ts';
+import { FORMS, printed } from './printed.ts';
+import { RUNNER_CLIENTS, runnerFile, runnerSource, type RunnerClient } from '../../harness/runner/runners.ts';
 
 const manifest = (...names: readonly string[]): string =>
   JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '*'])) });

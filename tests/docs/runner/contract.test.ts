@@ -1,8 +1,8 @@
 /* What the rules and commands say about the callers of a printed runner. */
 import { describe, expect, it } from 'vitest';
-import { invoked } from '../../harness/invoked.js';
-import { NEW_PRODUCER, TestProject } from '../../harness/linted-project.js';
-import { printed } from './printed.js';
+import { invoked } from '../../harness/invoked.ts';
+import { NEW_PRODUCER, TestProject } from '../../harness/linted-project.ts';
+import { printed } from './printed.ts';
 
 const RUN = 'runner.run((tx) => tx.send(record))';
 const RUN_WITH_OFFSETS =

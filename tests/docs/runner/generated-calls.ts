@@ -3,7 +3,7 @@
 
 import * as fc from 'fast-check';
 import { expect, vi } from 'vitest';
-import type { Limits, Runner } from '../../../runners/core.js';
+import type { Limits, Runner } from '../../../runners/core.ts';
 
 export const sleep = (milliseconds: number): Promise<void> =>
   milliseconds === 0 ? Promise.resolve() : new Promise((resolve) => setTimeout(resolve, milliseconds));

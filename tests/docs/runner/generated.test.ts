@@ -10,10 +10,10 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createRunner, type Adapter } from '../../../runners/core.js';
-import type * as Kafkajs from '../../../runners/kafkajs.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { expectTrueOutcomes, oneIn, sleep, workloads } from './generated-calls.js';
+import { createRunner, type Adapter } from '../../../runners/core.ts';
+import type * as Kafkajs from '../../../runners/kafkajs.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { expectTrueOutcomes, oneIn, sleep, workloads } from './generated-calls.ts';
 import {
   byKey,
   CONCURRENT_TRANSACTIONS,
@@ -22,10 +22,10 @@ import {
   NETWORK_EXCEPTION,
   REQUEST_TIMED_OUT,
   type Partitioner,
-} from '../../harness/runner/kafkajs-cluster.js';
-import { wrapped, WRAPPERS } from '../../harness/runner/kafkajs-wrappers.js';
-import { callThenReuse, REUSES } from './reuse.js';
-import { runnerExports } from '../../harness/runner/runners.js';
+} from '../../harness/runner/kafkajs-cluster.ts';
+import { wrapped, WRAPPERS } from '../../harness/runner/kafkajs-wrappers.ts';
+import { callThenReuse, REUSES } from './reuse.ts';
+import { runnerExports } from '../../harness/runner/runners.ts';
 
 const { SEED = 1, RUNS = IS_EXHAUSTIVE ? 10_000 : 400, RUNNER } = process.env;
 const { createTransactionRunner } = (

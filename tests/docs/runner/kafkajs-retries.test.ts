@@ -3,15 +3,15 @@
 import { deepStrictEqual } from 'node:assert';
 import type { Message, Producer } from 'kafkajs';
 import { describe, expect, it, vi } from 'vitest';
-import type * as Runner from '../../../runners/kafkajs.js';
-import { signal } from '../../harness/wait.js';
+import type * as Runner from '../../../runners/kafkajs.ts';
+import { signal } from '../../harness/wait.ts';
 import {
   CONCURRENT_TRANSACTIONS,
   KafkajsCluster,
   REQUEST_TIMED_OUT,
-} from '../../harness/runner/kafkajs-cluster.js';
-import { wrapped, WRAPPERS, type Wrapper } from '../../harness/runner/kafkajs-wrappers.js';
-import { runnerExports } from '../../harness/runner/runners.js';
+} from '../../harness/runner/kafkajs-cluster.ts';
+import { wrapped, WRAPPERS, type Wrapper } from '../../harness/runner/kafkajs-wrappers.ts';
+import { runnerExports } from '../../harness/runner/runners.ts';
 
 const { createTransactionRunner } = runnerExports('kafkajs') as typeof Runner;
 

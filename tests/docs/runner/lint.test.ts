@@ -2,12 +2,12 @@ import path from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { project } from '../../harness/temporary-project.js';
-import { lint } from '../../harness/lint.js';
-import { FORMS, printed } from './printed.js';
-import { DIALECTS } from '../../harness/runner/programs.js';
-import { RUNNER_CLIENTS, type RunnerClient } from '../../harness/runner/runners.js';
+import plugin from '../../../src/index.ts';
+import { project } from '../../harness/temporary-project.ts';
+import { lint } from '../../harness/lint.ts';
+import { FORMS, printed } from './printed.ts';
+import { DIALECTS } from '../../harness/runner/programs.ts';
+import { RUNNER_CLIENTS, type RunnerClient } from '../../harness/runner/runners.ts';
 
 /** The reports of `strict` on a program which imports the printed runner, each with the rest of its line. */
 async function reportsOn(client: RunnerClient, form: (typeof FORMS)[number], body: string) {

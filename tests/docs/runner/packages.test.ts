@@ -1,9 +1,9 @@
 /* A runner that several services share through a package. */
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { MANIFEST, NEW_PRODUCER, TestProject, type Files } from '../../harness/linted-project.js';
-import { DIALECTS } from '../../harness/runner/programs.js';
-import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../../harness/runner/runners.js';
+import { MANIFEST, NEW_PRODUCER, TestProject, type Files } from '../../harness/linted-project.ts';
+import { DIALECTS } from '../../harness/runner/programs.ts';
+import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../../harness/runner/runners.ts';
 
 const INSTALLED = 'node_modules/@acme/kafka';
 const REPLAY = ['no-replay-after-commit'];

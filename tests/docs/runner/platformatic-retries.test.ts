@@ -3,8 +3,8 @@
 
 import * as kafka from '@platformatic/kafka';
 import { expect, it, vi } from 'vitest';
-import type * as Runner from '../../../runners/platformatic.js';
-import { runnerExports } from '../../harness/runner/runners.js';
+import type * as Runner from '../../../runners/platformatic.ts';
+import { runnerExports } from '../../harness/runner/runners.ts';
 
 const { createTransactionRunner } = runnerExports('platformatic') as typeof Runner;
 

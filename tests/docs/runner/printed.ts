@@ -1,5 +1,5 @@
-import { invoked } from '../../harness/invoked.js';
-import type { RunnerClient } from '../../harness/runner/runners.js';
+import { invoked } from '../../harness/invoked.ts';
+import type { RunnerClient } from '../../harness/runner/runners.ts';
 
 export const FORMS = ['ts', 'js', 'cjs'] as const;
 

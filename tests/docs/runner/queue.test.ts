@@ -6,8 +6,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Runner } from '../../../runners/core.js';
-import { RUNNER_CLIENTS, runnerExports, type RunnerClient } from '../../harness/runner/runners.js';
+import type { Runner } from '../../../runners/core.ts';
+import { RUNNER_CLIENTS, runnerExports, type RunnerClient } from '../../harness/runner/runners.ts';
 
 type Methods = Record<'sendOffsets' | 'addOffset', () => Promise<unknown>>;
 type Answer = (method: string, args: unknown[]) => unknown;

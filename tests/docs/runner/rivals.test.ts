@@ -1,7 +1,7 @@
 /* Two runners with one transactional id. */
 import { expect, it } from 'vitest';
-import { TestProject } from '../../harness/linted-project.js';
-import { runnerSource } from '../../harness/runner/runners.js';
+import { TestProject } from '../../harness/linted-project.ts';
+import { runnerSource } from '../../harness/runner/runners.ts';
 
 const HEAD = `import express from 'express'; import { Kafka } from 'kafkajs'; import { createTransactionRunner } from './runner.js';
 const kafka = new Kafka({ brokers: [process.env.BROKER] }); const send = (tx) => tx.send({ topic: 'orders', messages });

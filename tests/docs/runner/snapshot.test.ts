@@ -1,9 +1,9 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import type { Runner } from '../../../runners/core.js';
-import { snapshot } from '../../../runners/snapshot.js';
-import { callThenReuse, REUSES } from './reuse.js';
-import { runnerExports, type RunnerClient } from '../../harness/runner/runners.js';
+import type { Runner } from '../../../runners/core.ts';
+import { snapshot } from '../../../runners/snapshot.ts';
+import { callThenReuse, REUSES } from './reuse.ts';
+import { runnerExports, type RunnerClient } from '../../harness/runner/runners.ts';
 
 type Method = (...args: unknown[]) => unknown;
 

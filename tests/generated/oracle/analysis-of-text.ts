@@ -1,7 +1,7 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
-import { analysisOf } from '../../../src/analysis/index.js';
-import type { Analysis } from '../../../src/analysis/result.js';
+import { analysisOf } from '../../../src/analysis/index.ts';
+import type { Analysis } from '../../../src/analysis/result.ts';
 
 const linter = new Linter();
 

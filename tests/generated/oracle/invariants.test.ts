@@ -1,13 +1,13 @@
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
-import { profileOf, type CallStyle, type ErrorVariant } from '../../../src/clients/index.js';
-import type { Operation } from '../../../src/taxonomy/index.js';
-import { CLIENTS_IN_USE, type ClientInUse } from '../../harness/oracle/fakes/clients-in-use.js';
-import { fakes } from '../../harness/oracle/fakes/index.js';
-import { effectOf, violationsOf, type Effect, type Invariant } from '../../harness/oracle/invariants.js';
-import { plainProgram } from '../../harness/oracle/program.js';
-import { run, type Driver } from '../../harness/oracle/run.js';
-import type { Fault } from '../../harness/oracle/trace.js';
+import { profileOf, type CallStyle, type ErrorVariant } from '../../../src/clients/index.ts';
+import type { Operation } from '../../../src/taxonomy/index.ts';
+import { CLIENTS_IN_USE, type ClientInUse } from '../../harness/oracle/fakes/clients-in-use.ts';
+import { fakes } from '../../harness/oracle/fakes/index.ts';
+import { effectOf, violationsOf, type Effect, type Invariant } from '../../harness/oracle/invariants.ts';
+import { plainProgram } from '../../harness/oracle/program.ts';
+import { run, type Driver } from '../../harness/oracle/run.ts';
+import type { Fault } from '../../harness/oracle/trace.ts';
 
 const require = createRequire(import.meta.url);
 

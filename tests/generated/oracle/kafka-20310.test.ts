@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { knownIssues } from '../../../src/taxonomy/index.js';
-import { profileOf, type ErrorVariant } from '../../../src/clients/index.js';
-import { lint } from '../../harness/lint.js';
-import { fakes } from '../../harness/oracle/fakes/index.js';
-import { isPropagated } from '../../harness/oracle/invariants.js';
-import { plainProgram } from '../../harness/oracle/program.js';
-import { run, type Driver } from '../../harness/oracle/run.js';
-import { STEP_BOUND, type Fault, type Trace } from '../../harness/oracle/trace.js';
+import { knownIssues } from '../../../src/taxonomy/index.ts';
+import { profileOf, type ErrorVariant } from '../../../src/clients/index.ts';
+import { lint } from '../../harness/lint.ts';
+import { fakes } from '../../harness/oracle/fakes/index.ts';
+import { isPropagated } from '../../harness/oracle/invariants.ts';
+import { plainProgram } from '../../harness/oracle/program.ts';
+import { run, type Driver } from '../../harness/oracle/run.ts';
+import { STEP_BOUND, type Fault, type Trace } from '../../harness/oracle/trace.ts';
 
 /* KAFKA-20310: brokers 4.0.0 leave the previous and the next producer id out of the transaction log. */
 

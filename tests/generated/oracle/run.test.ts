@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { profileOf, type ErrorVariant } from '../../../src/clients/index.js';
-import type { Operation } from '../../../src/taxonomy/index.js';
-import { layersOf } from '../../harness/clients/observed-error.js';
-import { fakes } from '../../harness/oracle/fakes/index.js';
-import { compiledProgram, plainProgram } from '../../harness/oracle/program.js';
-import { run, type Driver } from '../../harness/oracle/run.js';
-import type { Fault, Trace } from '../../harness/oracle/trace.js';
+import { profileOf, type ErrorVariant } from '../../../src/clients/index.ts';
+import type { Operation } from '../../../src/taxonomy/index.ts';
+import { layersOf } from '../../harness/clients/observed-error.ts';
+import { fakes } from '../../harness/oracle/fakes/index.ts';
+import { compiledProgram, plainProgram } from '../../harness/oracle/program.ts';
+import { run, type Driver } from '../../harness/oracle/run.ts';
+import type { Fault, Trace } from '../../harness/oracle/trace.ts';
 
 const calling = (name: string): Driver => ({
   drive: (exports, running) => {

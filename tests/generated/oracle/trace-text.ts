@@ -1,5 +1,5 @@
-import { layersOf } from '../../harness/clients/observed-error.js';
-import type { Trace } from '../../harness/oracle/trace.js';
+import { layersOf } from '../../harness/clients/observed-error.ts';
+import type { Trace } from '../../harness/oracle/trace.ts';
 
 /** Fields that tell of one occasion: addresses, times, counts. */
 const OF_THE_OCCASION = new Set([

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, TestProject } from '../../harness/linted-project.js';
-import { sourceOf } from '../../harness/source-of.js';
-import { differencesIn, programAt, programsOneIn, splitting } from './comparison.js';
-import { LINK_DIFFERENCES } from './link-differences.js';
-import { LINKS, NAMED } from './links.js';
-import { rename } from './renaming.js';
-import { Rewriter } from './rewriter.js';
-import { split, SPLITS } from './splitting.js';
+import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, TestProject } from '../../harness/linted-project.ts';
+import { sourceOf } from '../../harness/source-of.ts';
+import { differencesIn, programAt, programsOneIn, splitting } from './comparison.ts';
+import { LINK_DIFFERENCES } from './link-differences.ts';
+import { LINKS, NAMED } from './links.ts';
+import { rename } from './renaming.ts';
+import { Rewriter } from './rewriter.ts';
+import { split, SPLITS } from './splitting.ts';
 
 const HELPERS = SPLITS['move-helpers'];
 const movable = (every: number): string[] =>

@@ -1,6 +1,6 @@
 /* Moving the creation of the clients into another file, a factory or a class must not change the reports. */
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../harness/linted-project.js';
+import { TestProject } from '../../harness/linted-project.ts';
 
 interface Client {
   readonly dependency: string;

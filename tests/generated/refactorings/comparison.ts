@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { TSESLint } from '@typescript-eslint/utils';
-import { analysisOf, type FileContext } from '../../../src/analysis/index.js';
-import { sourceOf } from '../../harness/source-of.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { NAMED } from './links.js';
-import { NOISE } from './noise.js';
-import { REFACTORINGS } from './refactorings.js';
-import { LOGGER_WORDS, OTHER_WORDS, rename, renameHelpersTo, UNRELATED_PROPERTIES } from './renaming.js';
-import { Rewriter, type Refactoring } from './rewriter.js';
-import { split, SPLITS } from './splitting.js';
+import { analysisOf, type FileContext } from '../../../src/analysis/index.ts';
+import { sourceOf } from '../../harness/source-of.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { NAMED } from './links.ts';
+import { NOISE } from './noise.ts';
+import { REFACTORINGS } from './refactorings.ts';
+import { LOGGER_WORDS, OTHER_WORDS, rename, renameHelpersTo, UNRELATED_PROPERTIES } from './renaming.ts';
+import { Rewriter, type Refactoring } from './rewriter.ts';
+import { split, SPLITS } from './splitting.ts';
 
 const folder = path.join(import.meta.dirname, '../../corpus/programs');
 

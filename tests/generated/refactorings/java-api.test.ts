@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../harness/lint.js';
-import { labelledPrograms } from '../../harness/labelled-programs.js';
-import { sourceOf } from '../../harness/source-of.js';
-import { differencesIn, programAt, rewriting } from './comparison.js';
-import { callTwice, canBePorted, portedTo, respellErrorTests } from './java-api.js';
-import { Rewriter } from './rewriter.js';
+import { rulesIn } from '../../harness/lint.ts';
+import { labelledPrograms } from '../../harness/labelled-programs.ts';
+import { sourceOf } from '../../harness/source-of.ts';
+import { differencesIn, programAt, rewriting } from './comparison.ts';
+import { callTwice, canBePorted, portedTo, respellErrorTests } from './java-api.ts';
+import { Rewriter } from './rewriter.ts';
 
 const programsWith = (test: (text: string) => boolean): string[] =>
   labelledPrograms.filter(({ text }) => test(text)).map(({ name }) => name);

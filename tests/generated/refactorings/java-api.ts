@@ -1,7 +1,7 @@
 /* Rewrites that must keep the reports of code with the Java client's API, or that lead to such code. */
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { calledMethod, lastNameOf } from '../../../src/support/syntax/static-name.js';
-import type { Refactoring } from './rewriter.js';
+import { calledMethod, lastNameOf } from '../../../src/support/syntax/static-name.ts';
+import type { Refactoring } from './rewriter.ts';
 
 /** What a program may use of kafkajs that has no counterpart in the port. */
 const UNPORTED =

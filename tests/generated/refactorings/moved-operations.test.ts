@@ -1,7 +1,7 @@
 /* A call on a typed transaction moves into a helper in another file. Its report stays on the same line. */
 import { describe, expect, it } from 'vitest';
-import { RESEND } from '../../harness/main-rules.js';
-import { TestProject } from '../../harness/linted-project.js';
+import { RESEND } from '../../harness/main-rules.ts';
+import { TestProject } from '../../harness/linted-project.ts';
 
 const TYPE = "import type { Transaction } from 'kafkajs';";
 /** Their names are no client's methods, which would select the caller by themselves. */

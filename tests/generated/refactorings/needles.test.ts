@@ -5,9 +5,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { analyse } from '../../../src/analysis/index.js';
-import { sourceOf } from '../../harness/source-of.js';
-import { sampleOf } from '../../harness/thoroughness.js';
+import { analyse } from '../../../src/analysis/index.ts';
+import { sourceOf } from '../../harness/source-of.ts';
+import { sampleOf } from '../../harness/thoroughness.ts';
 
 const SCRIPTS = path.join(import.meta.dirname, '../../../scripts');
 

@@ -1,6 +1,6 @@
 /* Additions that have nothing to do with Kafka, and so must not change a program's findings. */
 import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
-import type { Refactoring } from './rewriter.js';
+import type { Refactoring } from './rewriter.ts';
 
 /** Starts each `catch` with a statement. `NAME` stands for a new name in it and in its declaration. */
 const inHandlers =

@@ -7,8 +7,8 @@ import {
   programsOneIn,
   RENAMES,
   REWRITES,
-} from './comparison.js';
-import { DIFFERENCES } from './differences.js';
+} from './comparison.ts';
+import { DIFFERENCES } from './differences.ts';
 
 describe.each([
   { how: 'is rewritten', changes: REWRITES, every: 120 },

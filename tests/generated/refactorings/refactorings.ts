@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingFunction } from '../../../src/support/syntax/enclosing.js';
-import { isFunction, isLoop, type FunctionNode } from '../../../src/support/syntax/node-kinds.js';
-import type { Refactoring, Rewriter } from './rewriter.js';
+import { enclosingFunction } from '../../../src/support/syntax/enclosing.ts';
+import { isFunction, isLoop, type FunctionNode } from '../../../src/support/syntax/node-kinds.ts';
+import type { Refactoring, Rewriter } from './rewriter.ts';
 
 type Node = TSESTree.Node;
 

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { oncePer } from '../../../src/support/memoize.js';
-import { walk } from '../../../src/support/syntax/walk.js';
-import type { Refactoring } from './rewriter.js';
+import { oncePer } from '../../../src/support/memoize.ts';
+import { walk } from '../../../src/support/syntax/walk.ts';
+import type { Refactoring } from './rewriter.ts';
 
 type Node = TSESTree.Node;
 

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction } from '../../../src/support/syntax/node-kinds.js';
-import { childrenOf } from '../../../src/support/syntax/walk.js';
+import { isFunction } from '../../../src/support/syntax/node-kinds.ts';
+import { childrenOf } from '../../../src/support/syntax/walk.ts';
 
 type Node = TSESTree.Node;
 
@@ -12,11 +12,15 @@ export class Rewriter {
   readonly #declarations: string[] = [];
   #names = 0;
 
-  constructor(
-    readonly source: TSESLint.SourceCode,
-    readonly isTypeScript: boolean,
-    private readonly refactoring: Refactoring,
-  ) {}
+  readonly source: TSESLint.SourceCode;
+  readonly isTypeScript: boolean;
+  private readonly refactoring: Refactoring;
+
+  constructor(source: TSESLint.SourceCode, isTypeScript: boolean, refactoring: Refactoring) {
+    this.source = source;
+    this.isTypeScript = isTypeScript;
+    this.refactoring = refactoring;
+  }
 
   /** The whole file, refactored. */
   text(): string {

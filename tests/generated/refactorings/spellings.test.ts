@@ -1,9 +1,9 @@
 import { crc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { differencesIn, programAt, programsOneIn, rewriting, textAt } from './comparison.js';
-import { Rewriter } from './rewriter.js';
-import { SPELLINGS } from './spellings.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { differencesIn, programAt, programsOneIn, rewriting, textAt } from './comparison.ts';
+import { Rewriter } from './rewriter.ts';
+import { SPELLINGS } from './spellings.ts';
 
 /** For each spelling, a text that a program must have to be worth parsing. */
 const PLAIN: Readonly<Record<keyof typeof SPELLINGS, RegExp>> = {

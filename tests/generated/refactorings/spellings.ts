@@ -1,7 +1,7 @@
 /* Rewrites that use a newer built-in in place of plain code that does the same. */
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction } from '../../../src/support/syntax/node-kinds.js';
-import type { Refactoring, Rewriter } from './rewriter.js';
+import { isFunction } from '../../../src/support/syntax/node-kinds.ts';
+import type { Refactoring, Rewriter } from './rewriter.ts';
 
 type Node = TSESTree.Node;
 

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { lastNameOf } from '../../../src/support/syntax/static-name.js';
-import { NAMED, type Link } from './links.js';
+import { lastNameOf } from '../../../src/support/syntax/static-name.ts';
+import { NAMED, type Link } from './links.ts';
 
 type Statement = TSESTree.ProgramStatement;
 

@@ -1,11 +1,11 @@
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { KAFKA_MODULE } from '../../harness/linted-project.js';
-import { sourceOf } from '../../harness/source-of.js';
-import { programAt, programsOneIn } from './comparison.js';
-import { movedToTopLevel } from './top-level.js';
+import plugin from '../../../src/index.ts';
+import { KAFKA_MODULE } from '../../harness/linted-project.ts';
+import { sourceOf } from '../../harness/source-of.ts';
+import { programAt, programsOneIn } from './comparison.ts';
+import { movedToTopLevel } from './top-level.ts';
 
 const MAIN_RULES = [
   'no-transactional-send-retry',

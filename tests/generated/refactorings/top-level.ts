@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { Rewriter } from './rewriter.js';
+import { Rewriter } from './rewriter.ts';
 
 /** The body of a function as top-level code. Its parameters become unknown values of the same types. */
 function inlined(fn: TSESTree.FunctionDeclaration, { source }: Rewriter): string {

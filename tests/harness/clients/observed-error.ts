@@ -1,4 +1,4 @@
-import type { ErrorLayer, ErrorVariant } from '../../../src/clients/index.js';
+import type { ErrorLayer, ErrorVariant } from '../../../src/clients/index.ts';
 
 /** Classes of an object, nearest first, up to and including `Error`. */
 export function classesOf(error: object): string[] {

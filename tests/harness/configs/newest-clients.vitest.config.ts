@@ -1,7 +1,7 @@
 // For scripts/testing/test-newest-clients.ts.
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { shared } from '../../../vitest.config.js';
+import { shared } from '../../../vitest.config.ts';
 
 export default defineConfig({
   test: {

@@ -1,10 +1,10 @@
 /* The first fix or suggestion that a program gets. */
 import path from 'node:path';
 import { expect } from 'vitest';
-import { kafkajs } from '../client-preludes.js';
-import { offersOf } from '../offered.js';
-import { project } from '../temporary-project.js';
-import { messagesOf } from '../lint.js';
+import { kafkajs } from '../client-preludes.ts';
+import { offersOf } from '../offered.ts';
+import { project } from '../temporary-project.ts';
+import { messagesOf } from '../lint.ts';
 
 const MAIN_RULES = /send-retry|around-abort|recoverable-path/;
 export const mainSummaryOf = (code: string) => offersOf(code, 'app.js', MAIN_RULES)[0]?.summary;

@@ -1,6 +1,6 @@
 /* Finds the fixes that do harm with the Java client's API, whichever rule offers them. */
 import type { Linter, Rule } from 'eslint';
-import { JAVA_ABORT, JAVA_BEGIN, JAVA_METHODS } from '../../../src/clients/java-methods.js';
+import { JAVA_ABORT, JAVA_BEGIN, JAVA_METHODS } from '../../../src/clients/java-methods.ts';
 
 interface Edit {
   readonly range: readonly [number, number];

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { inTransaction as inExportedTransaction, supervised, type Template } from '../fix-preludes.js';
-import { messagesOf } from '../lint.js';
+import { inTransaction as inExportedTransaction, supervised, type Template } from '../fix-preludes.ts';
+import { messagesOf } from '../lint.ts';
 
 export const inSupervisedTransaction = (work: string, parameter?: string): string =>
   supervised(inExportedTransaction(work, parameter));

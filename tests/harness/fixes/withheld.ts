@@ -1,7 +1,7 @@
 /* Each kind of harm has a program that must get no offer, and a near twin that gets one. */
 import { expect, it } from 'vitest';
-import { KAFKAJS } from '../fix-preludes.js';
-import { messagesOf } from '../lint.js';
+import { KAFKAJS } from '../fix-preludes.ts';
+import { messagesOf } from '../lint.ts';
 
 /** The texts that the reports of a rule offer to write. */
 export function offeredTextsOf(rule: string, code: string): string[] {

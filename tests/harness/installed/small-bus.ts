@@ -1,7 +1,7 @@
 /* A wrapper of one class, written as JavaScript so that each test can dress it as some compiler would. */
-import { checked } from '../checked.js';
-import { MANIFEST, type Files } from '../linted-project.js';
-import { projectWith, SEND } from './wrapper.js';
+import { checked } from '../checked.ts';
+import { MANIFEST, type Files } from '../linted-project.ts';
+import { projectWith, SEND } from './wrapper.ts';
 
 export const CLIENT = "const kafkajs = require('kafkajs');";
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { buildSync, type BuildOptions } from 'esbuild';
 import ts from 'typescript';
-import { MANIFEST, TestProject, type Files } from '../linted-project.js';
+import { MANIFEST, TestProject, type Files } from '../linted-project.ts';
 
 export const INSTALLED = 'node_modules/@acme/kafka';
 

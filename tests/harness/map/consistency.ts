@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { HandlingMap, MapReport } from '../../../src/cli/map/handling-map.js';
-import { isAboutHandling } from '../../../src/cli/map/reports.js';
-import { rules } from '../../../src/rules/index.js';
-import type { Report } from '../lint.js';
+import type { HandlingMap, MapReport } from '../../../src/cli/map/handling-map.ts';
+import { isAboutHandling } from '../../../src/cli/map/reports.ts';
+import { rules } from '../../../src/rules/index.ts';
+import type { Report } from '../lint.ts';
 
 const handlingRules = new Set<string>(
   Object.values(rules)

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { HandlingMap } from '../../../src/cli/map/handling-map.js';
-import { handlingMapOf } from '../../../src/cli/map/handling-map-of.js';
-import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../../src/settings.js';
-import { lastSource, lint, type Report } from '../lint.js';
+import type { HandlingMap } from '../../../src/cli/map/handling-map.ts';
+import { handlingMapOf } from '../../../src/cli/map/handling-map-of.ts';
+import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../../src/settings.ts';
+import { lastSource, lint, type Report } from '../lint.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 

@@ -4,7 +4,7 @@
  */
 import { Linter } from 'eslint';
 import { afterAll, beforeEach, expect } from 'vitest';
-import { MAX_MESSAGE_LENGTH } from '../../../src/rules/messages/full-message.js';
+import { MAX_MESSAGE_LENGTH } from '../../../src/rules/messages/full-message.ts';
 
 /** The RuleTester names a rule after its suite, as in `fixes of no-unguarded-abort`. */
 const RULE_NAME = /(?:no|require|valid)-[\w-]+/;

@@ -1,5 +1,5 @@
-import type { VirtualClock } from './clock.js';
-import type { Recorder } from './trace.js';
+import type { VirtualClock } from './clock.ts';
+import type { Recorder } from './trace.ts';
 
 /**
  * Where the clients of a program come from.

@@ -67,10 +67,13 @@ export class VirtualClock {
 
 /** What a timer function gives: Node's timers have these methods. */
 class Handle {
-  constructor(
-    readonly clock: VirtualClock,
-    readonly id: number,
-  ) {}
+  readonly clock: VirtualClock;
+  readonly id: number;
+
+  constructor(clock: VirtualClock, id: number) {
+    this.clock = clock;
+    this.id = id;
+  }
   ref(): this {
     this.clock.hold(this.id, true);
     return this;

@@ -1,9 +1,9 @@
 /* What must hold in every run, stated over its trace. Nothing here depends on the analysis. */
-import type { FindingKind } from '../../../src/analysis/checks/finding-kind.js';
-import { profileOf, type Behaviour, type ClientId, type ErrorVariant } from '../../../src/clients/index.js';
-import { categoryOverrideOf } from '../../../src/clients/overrides.js';
-import { categoryOf, type Category, type Operation } from '../../../src/taxonomy/index.js';
-import type { OperationEvent, Fault, Trace } from './trace.js';
+import type { FindingKind } from '../../../src/analysis/checks/finding-kind.ts';
+import { profileOf, type Behaviour, type ClientId, type ErrorVariant } from '../../../src/clients/index.ts';
+import { categoryOverrideOf } from '../../../src/clients/overrides.ts';
+import { categoryOf, type Category, type Operation } from '../../../src/taxonomy/index.ts';
+import type { OperationEvent, Fault, Trace } from './trace.ts';
 
 /** The findings that correspond to an invariant. */
 export interface Reporters {

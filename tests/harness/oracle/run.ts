@@ -1,7 +1,7 @@
-import type { BackEnd, ConsumedRecord } from './back-end.js';
-import { timersOf, VirtualClock } from './clock.js';
-import type { Program } from './program.js';
-import { Recorder, Stopped, type Entry, type Fault, type Trace } from './trace.js';
+import type { BackEnd, ConsumedRecord } from './back-end.ts';
+import { timersOf, VirtualClock } from './clock.ts';
+import type { Program } from './program.ts';
+import { Recorder, Stopped, type Entry, type Fault, type Trace } from './trace.ts';
 
 /** What runs a program's own code once it is loaded. */
 export interface Driver {

@@ -1,5 +1,5 @@
-import type { ClientId, ErrorVariant } from '../../../src/clients/index.js';
-import type { Operation } from '../../../src/taxonomy/index.js';
+import type { ClientId, ErrorVariant } from '../../../src/clients/index.ts';
+import type { Operation } from '../../../src/taxonomy/index.ts';
 
 /**
  * An error that a run injects: the nth call of an operation fails with it.
@@ -127,14 +127,17 @@ export class Recorder implements Trace {
   isBusy = false;
   readonly wakes: number[] = [];
 
+  readonly faults: readonly Fault[];
+  readonly lineOf: () => number | undefined;
+
   /**
    * @param faults - The errors to inject.
    * @param lineOf - The line of the program that is making a call now.
    */
-  constructor(
-    readonly faults: readonly Fault[],
-    readonly lineOf: () => number | undefined,
-  ) {}
+  constructor(faults: readonly Fault[], lineOf: () => number | undefined) {
+    this.faults = faults;
+    this.lineOf = lineOf;
+  }
 
   /** Records that a producer is made. */
   newProducer(client: ClientId): number {

@@ -1,5 +1,5 @@
 // Handlers of batches, for the rules about offsets.
-import { kafkajs } from '../client-preludes.js';
+import { kafkajs } from '../client-preludes.ts';
 
 export const SEND = "await tx.send({ topic: 'payments', messages: [{ value: message.value }] });";
 

@@ -1,6 +1,6 @@
 /* Parts of kafkajs programs that the tests of several modules share. */
-import { kafkajs } from '../client-preludes.js';
-import { HERE, KAFKAJS, transaction } from '../twins.js';
+import { kafkajs } from '../client-preludes.ts';
+import { HERE, KAFKAJS, transaction } from '../twins.ts';
 
 export const RENEWABLE_PRODUCER = `${KAFKAJS}
 let producer = make();

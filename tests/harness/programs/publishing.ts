@@ -1,7 +1,7 @@
 /* A correct publisher that exits after any error, for tests of how its calls are made. */
 import { expect, it } from 'vitest';
-import { rulesIn } from '../lint.js';
-import { KAFKAJS } from '../twins.js';
+import { rulesIn } from '../lint.ts';
+import { KAFKAJS } from '../twins.ts';
 
 export const EXITING_PUBLISHER = `${KAFKAJS}
 const producer = make();

@@ -1,6 +1,6 @@
 // How a program uses each runner.
 
-import type { RunnerClient } from './runners.js';
+import type { RunnerClient } from './runners.ts';
 
 export interface Dialect {
   /** Imports the client, and defines `createProducer` and `consumer`. */

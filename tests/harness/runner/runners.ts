@@ -3,10 +3,10 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../../../scripts/build/runner-source.js';
-import { root } from '../../../scripts/root.js';
-import { onceByKey } from '../../../src/support/memoize.js';
-import { compiledProgram } from '../oracle/program.js';
+import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../../../scripts/build/runner-source.ts';
+import { root } from '../../../scripts/root.ts';
+import { onceByKey } from '../../../src/support/memoize.ts';
+import { compiledProgram } from '../oracle/program.ts';
 
 export { RUNNER_CLIENTS, runnerSource, type RunnerClient };
 

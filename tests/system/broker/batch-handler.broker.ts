@@ -3,15 +3,15 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { moduleFormsOf } from '../../../scripts/build/module-forms.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
-import { CONFLUENT_WORKER, HEARTBEAT_HANDLERS } from '../../harness/programs/heartbeats.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { signal, waitUntil } from '../../harness/wait.js';
-import { clientsOf } from './clients/index.js';
-import { startProcess, type Process } from './harness/process.js';
-import { readDocument } from './harness/program.js';
-import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
+import { moduleFormsOf } from '../../../scripts/build/module-forms.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
+import { CONFLUENT_WORKER, HEARTBEAT_HANDLERS } from '../../harness/programs/heartbeats.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { signal, waitUntil } from '../../harness/wait.ts';
+import { clientsOf } from './clients/index.ts';
+import { startProcess, type Process } from './harness/process.ts';
+import { readDocument } from './harness/program.ts';
+import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.ts';
 
 /** Each write has 400 records. */
 const WRITES = IS_EXHAUSTIVE ? 30 : 2;

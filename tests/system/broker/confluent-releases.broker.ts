@@ -2,13 +2,13 @@
 
 import type { KafkaJS } from '@confluentinc/kafka-javascript';
 import { describe, expect, it } from 'vitest';
-import { profileOf } from '../../../src/clients/index.js';
-import { classesOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.js';
-import { confluentClient } from './clients/confluent.js';
-import { requireExtra } from './clients/index.js';
-import { succeeds } from './harness/recovery.js';
-import { Scenario } from './harness/scenario.js';
-import { signal } from '../../harness/wait.js';
+import { profileOf } from '../../../src/clients/index.ts';
+import { classesOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.ts';
+import { confluentClient } from './clients/confluent.ts';
+import { requireExtra } from './clients/index.ts';
+import { succeeds } from './harness/recovery.ts';
+import { Scenario } from './harness/scenario.ts';
+import { signal } from '../../harness/wait.ts';
 
 describe.concurrent('on a real broker', { retry: 2 }, () => {
   describe.each([

@@ -1,13 +1,13 @@
 // The consumer recipe, and its near misses, when a commit fails for the client and succeeds on the broker.
 
 import { describe, expect, it } from 'vitest';
-import type { TestClient } from './clients/client.js';
-import { clientsOf } from './clients/index.js';
-import { recipeFor } from './correct-programs.js';
-import { FAULTS, inject, type Fault } from './harness/faults.js';
-import { Scenario } from './harness/scenario.js';
-import { signal } from '../../harness/wait.js';
-import { supervise } from './harness/workloads.js';
+import type { TestClient } from './clients/client.ts';
+import { clientsOf } from './clients/index.ts';
+import { recipeFor } from './correct-programs.ts';
+import { FAULTS, inject, type Fault } from './harness/faults.ts';
+import { Scenario } from './harness/scenario.ts';
+import { signal } from '../../harness/wait.ts';
+import { supervise } from './harness/workloads.ts';
 
 const withoutFirstBegin = (code: string): string => code.replace(/.*\.abort\(\);/, '');
 

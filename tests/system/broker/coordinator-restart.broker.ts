@@ -4,15 +4,15 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { RUNNER_SPECIFIER, runnerSource, type RunnerClient } from '../../harness/runner/runners.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { signal, waitUntil } from '../../harness/wait.js';
-import { CORRECT_PROGRAMS, printedProgram } from './correct-programs.js';
-import { startBrokers, type Broker } from './harness/broker.js';
-import { Cluster } from './harness/cluster.js';
-import { superviseProcess } from './harness/process.js';
-import { HOST } from './harness/proxy.js';
-import { Scenario } from './harness/scenario.js';
+import { RUNNER_SPECIFIER, runnerSource, type RunnerClient } from '../../harness/runner/runners.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { signal, waitUntil } from '../../harness/wait.ts';
+import { CORRECT_PROGRAMS, printedProgram } from './correct-programs.ts';
+import { startBrokers, type Broker } from './harness/broker.ts';
+import { Cluster } from './harness/cluster.ts';
+import { superviseProcess } from './harness/process.ts';
+import { HOST } from './harness/proxy.ts';
+import { Scenario } from './harness/scenario.ts';
 
 const RESUMES_WITHIN_MS = 120_000;
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
-import { sampleOf } from '../../harness/thoroughness.js';
-import { exampleFile } from '../../harness/runner/runners.js';
-import { CLIENTS, IS_EXTRA } from './clients/index.js';
-import { CORRECT_PROGRAMS } from './correct-programs.js';
-import { ALL_FAULTS } from './harness/faults.js';
+import { lint } from '../../harness/lint.ts';
+import { sampleOf } from '../../harness/thoroughness.ts';
+import { exampleFile } from '../../harness/runner/runners.ts';
+import { CLIENTS, IS_EXTRA } from './clients/index.ts';
+import { CORRECT_PROGRAMS } from './correct-programs.ts';
+import { ALL_FAULTS } from './harness/faults.ts';
 
 const cases = CORRECT_PROGRAMS.flatMap(({ name, carriesOffsets, expectSurvives }, turn) =>
   sampleOf(ALL_FAULTS, IS_EXTRA ? 1 : 3, turn)

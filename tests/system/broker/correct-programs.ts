@@ -1,15 +1,15 @@
 // The recipes and the runner's example programs, each paired with each client that can run it.
 
-import { moduleFormsOf } from '../../../scripts/build/module-forms.js';
-import { recipeSource } from '../../../scripts/build/recipe-source.js';
-import { CLIENT_RECIPE_NAMES, type RecipeName } from '../../../src/cli/recipes.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
-import type { RunnerClient } from '../../harness/runner/runners.js';
-import type { TestClient } from './clients/client.js';
-import { CLIENTS } from './clients/index.js';
-import type { Fault } from './harness/faults.js';
-import { isPipeline, readDocument, usesClient, type Program } from './harness/program.js';
-import { expectPipelineSurvives, expectPublisherSurvives } from './harness/workloads.js';
+import { moduleFormsOf } from '../../../scripts/build/module-forms.ts';
+import { recipeSource } from '../../../scripts/build/recipe-source.ts';
+import { CLIENT_RECIPE_NAMES, type RecipeName } from '../../../src/cli/recipes.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
+import type { RunnerClient } from '../../harness/runner/runners.ts';
+import type { TestClient } from './clients/client.ts';
+import { CLIENTS } from './clients/index.ts';
+import type { Fault } from './harness/faults.ts';
+import { isPipeline, readDocument, usesClient, type Program } from './harness/program.ts';
+import { expectPipelineSurvives, expectPublisherSurvives } from './harness/workloads.ts';
 
 export interface CorrectProgram {
   readonly name: string;

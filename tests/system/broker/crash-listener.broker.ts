@@ -2,11 +2,11 @@
 // in that listener therefore comes too late to keep them from the broken producer, even without retries.
 
 import { describe, expect, it } from 'vitest';
-import type { TestClient } from './clients/client.js';
-import { clientsOf } from './clients/index.js';
-import { FAULTS, inject } from './harness/faults.js';
-import { Scenario } from './harness/scenario.js';
-import { supervise } from './harness/workloads.js';
+import type { TestClient } from './clients/client.ts';
+import { clientsOf } from './clients/index.ts';
+import { FAULTS, inject } from './harness/faults.ts';
+import { Scenario } from './harness/scenario.ts';
+import { supervise } from './harness/workloads.ts';
 
 const consumerWith = (afterAbort: string): string => `
 import { Kafka } from 'kafkajs';

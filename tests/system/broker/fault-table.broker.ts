@@ -1,9 +1,9 @@
 import { describe, it } from 'vitest';
-import { CLIENTS } from './clients/index.js';
-import { expectDocumented } from './fault-table.js';
-import { ALL_FAULTS } from './harness/faults.js';
-import { observe } from './harness/recovery.js';
-import { Scenario } from './harness/scenario.js';
+import { CLIENTS } from './clients/index.ts';
+import { expectDocumented } from './fault-table.ts';
+import { ALL_FAULTS } from './harness/faults.ts';
+import { observe } from './harness/recovery.ts';
+import { Scenario } from './harness/scenario.ts';
 
 // A stall of the machine adds a time-out to the injected fault and so changes the row; a wrong row fails
 // every attempt.

@@ -4,13 +4,13 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
-import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.js';
-import { profileOf } from '../../../src/clients/index.js';
-import { innerOf, layersOf, rowsOf } from '../../harness/clients/observed-error.js';
-import type { TestClient } from './clients/client.js';
-import type { Fault } from './harness/faults.js';
-import { readDocument } from './harness/program.js';
-import type { Observation } from './harness/recovery.js';
+import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.ts';
+import { profileOf } from '../../../src/clients/index.ts';
+import { innerOf, layersOf, rowsOf } from '../../harness/clients/observed-error.ts';
+import type { TestClient } from './clients/client.ts';
+import type { Fault } from './harness/faults.ts';
+import { readDocument } from './harness/program.ts';
+import type { Observation } from './harness/recovery.ts';
 
 const DOCUMENT = 'tests/system/broker/fault-table.md';
 const HEAD =

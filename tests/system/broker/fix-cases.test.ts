@@ -1,16 +1,16 @@
 // Checks that fixes.broker.ts has a case for each change. This needs no broker, so `npm test` runs it.
 
 import { describe, expect, it } from 'vitest';
-import { FIX_KINDS, titleOf, type FixKind } from '../../../src/fixes/fix-kinds.js';
-import { rules } from '../../../src/rules/index.js';
+import { FIX_KINDS, titleOf, type FixKind } from '../../../src/fixes/fix-kinds.ts';
+import { rules } from '../../../src/rules/index.ts';
 import {
   AUTOFIX_CASES,
   CALLED_RESEND_CASES,
   FIX_CASES,
   UNSUPPORTED_CASES,
   WITHHELD_CASES,
-} from './fix-cases.js';
-import { OFFERS, offersFor } from './fix-offers.js';
+} from './fix-cases.ts';
+import { OFFERS, offersFor } from './fix-offers.ts';
 
 describe('the cases', () => {
   it.for(FIX_CASES)('get an offer: $rule, $name', (one) => {

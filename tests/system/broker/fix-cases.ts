@@ -1,7 +1,7 @@
 // Services with the mistakes for which the rules about retries, aborts and swallowed errors offer a change.
 
-import type { ClientId } from '../../../src/clients/index.js';
-import { DIALECTS } from '../../harness/runner/programs.js';
+import type { ClientId } from '../../../src/clients/index.ts';
+import { DIALECTS } from '../../harness/runner/programs.ts';
 
 export interface FixCase {
   readonly rule: string;

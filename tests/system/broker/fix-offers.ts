@@ -1,8 +1,8 @@
 // The changes that the plugin offers for the services in fix-cases.ts.
 
-import { messagesOf } from '../../harness/lint.js';
-import { FIX_CASES, LISTED_CASES, type FixCase } from './fix-cases.js';
-import type { Program } from './harness/program.js';
+import { messagesOf } from '../../harness/lint.ts';
+import { FIX_CASES, LISTED_CASES, type FixCase } from './fix-cases.ts';
+import type { Program } from './harness/program.ts';
 
 export interface Offer {
   /** `autofix`, or the message id of a suggestion. */

@@ -3,14 +3,14 @@
 // faults, unless PROVE=all), and `--extra-clients` everything else.
 
 import { describe, expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import type { TestClient } from './clients/client.js';
-import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
-import { IN_TURN_CASES, RETRY_ON_KEPT_PRODUCER } from './fix-cases.js';
-import { OFFERS, offersFor, programOf, type Offer } from './fix-offers.js';
-import { damageUnder } from './harness/damage.js';
-import { ALL_FAULTS, FAILED_ABORT, FAULTS } from './harness/faults.js';
-import { isPipeline } from './harness/program.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import type { TestClient } from './clients/client.ts';
+import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.ts';
+import { IN_TURN_CASES, RETRY_ON_KEPT_PRODUCER } from './fix-cases.ts';
+import { OFFERS, offersFor, programOf, type Offer } from './fix-offers.ts';
+import { damageUnder } from './harness/damage.ts';
+import { ALL_FAULTS, FAILED_ABORT, FAULTS } from './harness/faults.ts';
+import { isPipeline } from './harness/program.ts';
 
 const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
   kind === 'autofix' ? CLIENTS : IS_EXTRA ? [...STANDARD_CLIENTS, ...CLIENTS] : [];

@@ -2,14 +2,14 @@
 // next record, whose commit skips the failed one, unless a flag turns that record away.
 
 import { describe, expect, it } from 'vitest';
-import type { RunnerClient } from '../../harness/runner/runners.js';
-import { sampleOf } from '../../harness/thoroughness.js';
-import { waitUntil } from '../../harness/wait.js';
-import type { TestClient } from './clients/client.js';
-import { CLIENTS, IS_EXTRA } from './clients/index.js';
-import { withRealPackage } from './correct-programs.js';
-import { startProcess } from './harness/process.js';
-import { Scenario } from './harness/scenario.js';
+import type { RunnerClient } from '../../harness/runner/runners.ts';
+import { sampleOf } from '../../harness/thoroughness.ts';
+import { waitUntil } from '../../harness/wait.ts';
+import type { TestClient } from './clients/client.ts';
+import { CLIENTS, IS_EXTRA } from './clients/index.ts';
+import { withRealPackage } from './correct-programs.ts';
+import { startProcess } from './harness/process.ts';
+import { Scenario } from './harness/scenario.ts';
 
 const NEXT_OFFSET = '[{ topic, partitions: [{ partition, offset: String(BigInt(offset) + 1n) }] }]';
 

@@ -1,12 +1,12 @@
 /* The recipes for the Java client's API, on Apache's own clients. */
 import { createRequire } from 'node:module';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { javaRecipeCode, loadJavaRecipe } from '../../harness/java-recipes.js';
-import { OutboxTable } from '../../harness/outbox-table.js';
-import { JavaBridge, type JavaOptions } from './clients/java.js';
-import { FAULTS, inject, type Fault } from './harness/faults.js';
-import { Scenario } from './harness/scenario.js';
-import { eventually, waitUntil } from '../../harness/wait.js';
+import { javaRecipeCode, loadJavaRecipe } from '../../harness/java-recipes.ts';
+import { OutboxTable } from '../../harness/outbox-table.ts';
+import { JavaBridge, type JavaOptions } from './clients/java.ts';
+import { FAULTS, inject, type Fault } from './harness/faults.ts';
+import { Scenario } from './harness/scenario.ts';
+import { eventually, waitUntil } from '../../harness/wait.ts';
 
 interface Outcome {
   /** The calls for the record that the fault strikes. A failed one ends with `!`. */

@@ -1,10 +1,10 @@
 // KAFKA-20310 needs a coordinator failover on Kafka 4.0.0, so the proxy injects the errors that it causes.
 
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
-import { clientsOf } from './clients/index.js';
-import { runUnderFault } from './harness/failing-run.js';
-import type { Fault } from './harness/faults.js';
+import { lint } from '../../harness/lint.ts';
+import { clientsOf } from './clients/index.ts';
+import { runUnderFault } from './harness/failing-run.ts';
+import type { Fault } from './harness/faults.ts';
 
 const CONCURRENT_TRANSACTIONS = 51;
 const INVALID_PRODUCER_EPOCH = 47;

@@ -3,13 +3,13 @@
 
 import type { KafkaJS } from '@confluentinc/kafka-javascript';
 import { describe, expect, it } from 'vitest';
-import { rejectionOf } from '../../harness/clients/observed-error.js';
-import { signal, waitUntil } from '../../harness/wait.js';
-import type { TestClient, TestProducer, TestTransaction } from './clients/client.js';
-import { clientsOf } from './clients/index.js';
-import { holdRequests } from './harness/faults.js';
-import { publish, succeeds, warmProducer } from './harness/recovery.js';
-import { Scenario } from './harness/scenario.js';
+import { rejectionOf } from '../../harness/clients/observed-error.ts';
+import { signal, waitUntil } from '../../harness/wait.ts';
+import type { TestClient, TestProducer, TestTransaction } from './clients/client.ts';
+import { clientsOf } from './clients/index.ts';
+import { holdRequests } from './harness/faults.ts';
+import { publish, succeeds, warmProducer } from './harness/recovery.ts';
+import { Scenario } from './harness/scenario.ts';
 
 const UNACKNOWLEDGED = 'unacknowledged';
 

@@ -4,10 +4,10 @@
 import type { Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { expect, it } from 'vitest';
-import { kafkajsClient } from './clients/kafkajs.js';
-import { runnerProgramsFor } from './correct-programs.js';
-import { loadProgram } from './harness/program.js';
-import { Scenario } from './harness/scenario.js';
+import { kafkajsClient } from './clients/kafkajs.ts';
+import { runnerProgramsFor } from './correct-programs.ts';
+import { loadProgram } from './harness/program.ts';
+import { Scenario } from './harness/scenario.ts';
 
 interface Orders {
   publish(key: string, value: string): Promise<void>;

@@ -2,15 +2,15 @@
 // corrected form does not.
 
 import { describe, expect, it } from 'vitest';
-import { rejectionOf } from '../../harness/clients/observed-error.js';
-import { lint } from '../../harness/lint.js';
-import type { TestClient } from './clients/client.js';
-import { clientsOf } from './clients/index.js';
-import { FAULTS, inject } from './harness/faults.js';
-import type { Program } from './harness/program.js';
-import { Scenario } from './harness/scenario.js';
-import { eventually, waitUntil } from '../../harness/wait.js';
-import { runUntilCommitted, supervise, Supervisor } from './harness/workloads.js';
+import { rejectionOf } from '../../harness/clients/observed-error.ts';
+import { lint } from '../../harness/lint.ts';
+import type { TestClient } from './clients/client.ts';
+import { clientsOf } from './clients/index.ts';
+import { FAULTS, inject } from './harness/faults.ts';
+import type { Program } from './harness/program.ts';
+import { Scenario } from './harness/scenario.ts';
+import { eventually, waitUntil } from '../../harness/wait.ts';
+import { runUntilCommitted, supervise, Supervisor } from './harness/workloads.ts';
 
 interface Parts {
   /** What the transaction does before its commit. */

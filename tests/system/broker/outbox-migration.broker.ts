@@ -1,8 +1,8 @@
 // The migration of docs/recipes/outbox.md, with a real PostgreSQL.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { POSTGRES_INSERT, POSTGRES_MIGRATION, POSTGRES_TABLE } from '../../harness/outbox-page.js';
-import { startPostgres, type Postgres } from './harness/postgres.js';
+import { POSTGRES_INSERT, POSTGRES_MIGRATION, POSTGRES_TABLE } from '../../harness/outbox-page.ts';
+import { startPostgres, type Postgres } from './harness/postgres.ts';
 
 let database: Postgres;
 

@@ -1,20 +1,20 @@
 // The table, the start-up and the relay of docs/recipes/outbox.md, as processes with a real PostgreSQL.
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { moduleFormsOf } from '../../../scripts/build/module-forms.js';
+import { moduleFormsOf } from '../../../scripts/build/module-forms.ts';
 import {
   POSTGRES_INSERT,
   POSTGRES_MIGRATION,
   POSTGRES_START_UP,
   POSTGRES_TABLE,
-} from '../../harness/outbox-page.js';
-import { sampleOf } from '../../harness/thoroughness.js';
-import { CLIENTS, IS_EXTRA } from './clients/index.js';
-import { printedRecipe } from './correct-programs.js';
-import { startPostgres, type Postgres } from './harness/postgres.js';
-import { startProcess, type Process } from './harness/process.js';
-import { Scenario } from './harness/scenario.js';
-import { signal, waitUntil } from '../../harness/wait.js';
+} from '../../harness/outbox-page.ts';
+import { sampleOf } from '../../harness/thoroughness.ts';
+import { CLIENTS, IS_EXTRA } from './clients/index.ts';
+import { printedRecipe } from './correct-programs.ts';
+import { startPostgres, type Postgres } from './harness/postgres.ts';
+import { startProcess, type Process } from './harness/process.ts';
+import { Scenario } from './harness/scenario.ts';
+import { signal, waitUntil } from '../../harness/wait.ts';
 
 // The folder of the native clients has no pg.
 const MAIN = (await moduleFormsOf(POSTGRES_START_UP)).js.replace("'pg'", `'${import.meta.resolve('pg')}'`);

@@ -3,15 +3,15 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { OutboxTable, type Relay } from '../../harness/outbox-table.js';
-import { sampleOf } from '../../harness/thoroughness.js';
-import type { TestClient } from './clients/client.js';
-import { CLIENTS, IS_EXTRA } from './clients/index.js';
-import { recipeFor } from './correct-programs.js';
-import { FAULTS, inject, type Fault } from './harness/faults.js';
-import { loadProgram } from './harness/program.js';
-import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
-import { waitUntil } from '../../harness/wait.js';
+import { OutboxTable, type Relay } from '../../harness/outbox-table.ts';
+import { sampleOf } from '../../harness/thoroughness.ts';
+import type { TestClient } from './clients/client.ts';
+import { CLIENTS, IS_EXTRA } from './clients/index.ts';
+import { recipeFor } from './correct-programs.ts';
+import { FAULTS, inject, type Fault } from './harness/faults.ts';
+import { loadProgram } from './harness/program.ts';
+import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.ts';
+import { waitUntil } from '../../harness/wait.ts';
 
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f'];
 const BATCH_SIZE = 3;

@@ -2,9 +2,9 @@
 
 import type * as Platformatic from '@platformatic/kafka';
 import { describe, expect, it } from 'vitest';
-import { waitUntil } from '../../harness/wait.js';
-import { clientsOf } from './clients/index.js';
-import { Scenario } from './harness/scenario.js';
+import { waitUntil } from '../../harness/wait.ts';
+import { clientsOf } from './clients/index.ts';
+import { Scenario } from './harness/scenario.ts';
 
 type Start = (calls: readonly (() => Promise<unknown>)[]) => Promise<unknown>;
 

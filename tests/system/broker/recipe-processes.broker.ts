@@ -2,13 +2,13 @@
 // and they must end by themselves.
 
 import { describe, expect, it } from 'vitest';
-import type { RecipeName } from '../../../src/cli/recipes.js';
-import { CLIENTS } from './clients/index.js';
-import { printedRecipe } from './correct-programs.js';
-import { startProcess, superviseProcess } from './harness/process.js';
-import { Scenario } from './harness/scenario.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { waitUntil } from '../../harness/wait.js';
+import type { RecipeName } from '../../../src/cli/recipes.ts';
+import { CLIENTS } from './clients/index.ts';
+import { printedRecipe } from './correct-programs.ts';
+import { startProcess, superviseProcess } from './harness/process.ts';
+import { Scenario } from './harness/scenario.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { waitUntil } from '../../harness/wait.ts';
 
 // A stall of the machine can fail a good call.
 describe.concurrent.each(CLIENTS)('a process with $name', { retry: 2 }, (client) => {

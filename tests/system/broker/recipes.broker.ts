@@ -2,14 +2,14 @@
 // correct-programs.broker.ts runs them under each fault.
 
 import { describe, expect, it } from 'vitest';
-import type { TestClient } from './clients/client.js';
-import { CLIENTS, clientsOf } from './clients/index.js';
-import { recipeFor } from './correct-programs.js';
-import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faults.js';
-import { loadProgram } from './harness/program.js';
-import { expectRebalanceSurvived } from './harness/rebalance.js';
-import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
-import { runUntilCommitted, supervise, Supervisor } from './harness/workloads.js';
+import type { TestClient } from './clients/client.ts';
+import { CLIENTS, clientsOf } from './clients/index.ts';
+import { recipeFor } from './correct-programs.ts';
+import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faults.ts';
+import { loadProgram } from './harness/program.ts';
+import { expectRebalanceSurvived } from './harness/rebalance.ts';
+import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.ts';
+import { runUntilCommitted, supervise, Supervisor } from './harness/workloads.ts';
 
 type Publisher = Record<'publish' | 'close', (messages?: unknown) => Promise<void>>;
 

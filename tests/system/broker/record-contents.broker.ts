@@ -2,12 +2,12 @@
 // and no others.
 
 import { describe, expect, it } from 'vitest';
-import { CLIENTS } from './clients/index.js';
-import { CORRECT_PROGRAMS, recipeFor } from './correct-programs.js';
-import { FAULTS, inject } from './harness/faults.js';
-import { loadProgram } from './harness/program.js';
-import { Scenario } from './harness/scenario.js';
-import { supervise } from './harness/workloads.js';
+import { CLIENTS } from './clients/index.ts';
+import { CORRECT_PROGRAMS, recipeFor } from './correct-programs.ts';
+import { FAULTS, inject } from './harness/faults.ts';
+import { loadProgram } from './harness/program.ts';
+import { Scenario } from './harness/scenario.ts';
+import { supervise } from './harness/workloads.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 const BINARY = Buffer.from([0xff, 0, 1]);

@@ -4,16 +4,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KafkaJS } from '@confluentinc/kafka-javascript';
 import { afterAll, describe, expect, it } from 'vitest';
-import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.js';
-import { rejectionOf } from '../../harness/clients/observed-error.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { eventually, signal } from '../../harness/wait.js';
-import type { TestClient, TestTransaction } from './clients/client.js';
-import { CLIENTS, clientsOf, IS_EXTRA, requireExtra } from './clients/index.js';
-import { JavaBridge } from './clients/java.js';
-import { FAULTS, holdRequests, inject, type Fault } from './harness/faults.js';
-import { succeeds } from './harness/recovery.js';
-import { Scenario } from './harness/scenario.js';
+import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.ts';
+import { rejectionOf } from '../../harness/clients/observed-error.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { eventually, signal } from '../../harness/wait.ts';
+import type { TestClient, TestTransaction } from './clients/client.ts';
+import { CLIENTS, clientsOf, IS_EXTRA, requireExtra } from './clients/index.ts';
+import { JavaBridge } from './clients/java.ts';
+import { FAULTS, holdRequests, inject, type Fault } from './harness/faults.ts';
+import { succeeds } from './harness/recovery.ts';
+import { Scenario } from './harness/scenario.ts';
 
 type Family = 'kafkajs' | 'librdkafka' | 'platformatic' | 'apache';
 type Outcome = `${'refused' | 'succeeds'}, ${'committed' | 'not committed'}`;

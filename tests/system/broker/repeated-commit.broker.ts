@@ -5,12 +5,12 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { waitUntil } from '../../harness/wait.js';
-import type { TestClient } from './clients/client.js';
-import { clientsOf } from './clients/index.js';
-import { withRealPackage } from './correct-programs.js';
-import { superviseProcess } from './harness/process.js';
-import { Scenario } from './harness/scenario.js';
+import { waitUntil } from '../../harness/wait.ts';
+import type { TestClient } from './clients/client.ts';
+import { clientsOf } from './clients/index.ts';
+import { withRealPackage } from './correct-programs.ts';
+import { superviseProcess } from './harness/process.ts';
+import { Scenario } from './harness/scenario.ts';
 
 const relayWith = (commit: string): string => `
   import { DatabaseSync } from 'node:sqlite';

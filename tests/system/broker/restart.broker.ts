@@ -1,14 +1,14 @@
 // A restart strikes everyone on the broker, so these tests have a broker of their own and share one restart.
 
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { CLIENTS } from './clients/index.js';
-import { CORRECT_PROGRAMS } from './correct-programs.js';
-import { expectDocumented } from './fault-table.js';
-import { startBroker, type Broker } from './harness/broker.js';
-import { untilTransactionIs, type Fault } from './harness/faults.js';
-import { observe } from './harness/recovery.js';
-import { Scenario } from './harness/scenario.js';
-import { signal } from '../../harness/wait.js';
+import { CLIENTS } from './clients/index.ts';
+import { CORRECT_PROGRAMS } from './correct-programs.ts';
+import { expectDocumented } from './fault-table.ts';
+import { startBroker, type Broker } from './harness/broker.ts';
+import { untilTransactionIs, type Fault } from './harness/faults.ts';
+import { observe } from './harness/recovery.ts';
+import { Scenario } from './harness/scenario.ts';
+import { signal } from '../../harness/wait.ts';
 
 const cases = [
   ...CORRECT_PROGRAMS.map(({ name, expectSurvives }) => ({

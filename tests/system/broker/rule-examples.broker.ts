@@ -5,11 +5,11 @@
 // `supervise` (pipelines).
 
 import { describe, expect, it } from 'vitest';
-import type { TestClient } from './clients/client.js';
-import { CLIENTS, clientsOf } from './clients/index.js';
-import { runUnderFault, type Run } from './harness/failing-run.js';
-import { FAULTS, FENCED_BEFORE_ABORT, refusedEndTxn } from './harness/faults.js';
-import { ruleExamples, type Program } from './harness/program.js';
+import type { TestClient } from './clients/client.ts';
+import { CLIENTS, clientsOf } from './clients/index.ts';
+import { runUnderFault, type Run } from './harness/failing-run.ts';
+import { FAULTS, FENCED_BEFORE_ABORT, refusedEndTxn } from './harness/faults.ts';
+import { ruleExamples, type Program } from './harness/program.ts';
 
 const UNKNOWN_SERVER_ERROR = -1;
 

@@ -9,8 +9,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
-import { startBroker } from './harness/broker.js';
-import { missingPrerequisite } from './harness/kafka-jars.js';
+import { startBroker } from './harness/broker.ts';
+import { missingPrerequisite } from './harness/kafka-jars.ts';
 
 const FLAGS: Readonly<Record<string, NodeJS.ProcessEnv>> = {
   '--extra-clients': { KAFKA_TEST_CLIENTS: 'extra' },

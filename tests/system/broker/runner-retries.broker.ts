@@ -1,14 +1,14 @@
 // The runners against what their clients do unasked: overlapping requests, and retries.
 
 import { describe, expect, it } from 'vitest';
-import { DIALECTS } from '../../harness/runner/programs.js';
-import { RUNNER_SPECIFIER, type RunnerClient } from '../../harness/runner/runners.js';
-import type { TestClient } from './clients/client.js';
-import { CLIENTS, clientsOf } from './clients/index.js';
-import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faults.js';
-import { loadProgram } from './harness/program.js';
-import { Scenario } from './harness/scenario.js';
-import { waitUntil } from '../../harness/wait.js';
+import { DIALECTS } from '../../harness/runner/programs.ts';
+import { RUNNER_SPECIFIER, type RunnerClient } from '../../harness/runner/runners.ts';
+import type { TestClient } from './clients/client.ts';
+import { CLIENTS, clientsOf } from './clients/index.ts';
+import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faults.ts';
+import { loadProgram } from './harness/program.ts';
+import { Scenario } from './harness/scenario.ts';
+import { waitUntil } from '../../harness/wait.ts';
 
 type Method = (argument: unknown) => Promise<unknown>;
 type Transaction = Readonly<Record<'sendBatch' | 'addConsumer' | 'addOffset', Method>>;

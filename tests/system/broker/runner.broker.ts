@@ -2,14 +2,14 @@
 // pipeline.
 
 import { describe, expect, it } from 'vitest';
-import { DIALECTS } from '../../harness/runner/programs.js';
-import { RUNNER_SPECIFIER, type RunnerClient } from '../../harness/runner/runners.js';
-import type { TestClient } from './clients/client.js';
-import { CLIENTS } from './clients/index.js';
-import { runnerProgramsFor } from './correct-programs.js';
-import { loadProgram, type Program } from './harness/program.js';
-import { expectRebalanceSurvived } from './harness/rebalance.js';
-import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
+import { DIALECTS } from '../../harness/runner/programs.ts';
+import { RUNNER_SPECIFIER, type RunnerClient } from '../../harness/runner/runners.ts';
+import type { TestClient } from './clients/client.ts';
+import { CLIENTS } from './clients/index.ts';
+import { runnerProgramsFor } from './correct-programs.ts';
+import { loadProgram, type Program } from './harness/program.ts';
+import { expectRebalanceSurvived } from './harness/rebalance.ts';
+import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.ts';
 
 /**
  * Runs each piece of work in turn on one runner, in which `send(value)` sends a record, and `stray(value)`

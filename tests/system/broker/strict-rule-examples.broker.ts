@@ -2,14 +2,14 @@
 // damage, the correct one does not.
 
 import { describe, expect, it } from 'vitest';
-import type { TestClient } from './clients/client.js';
-import { clientsOf } from './clients/index.js';
-import { runUnderFault } from './harness/failing-run.js';
-import { FAULTS, inject, type Fault } from './harness/faults.js';
-import { ruleExamples, type Program } from './harness/program.js';
-import { Scenario } from './harness/scenario.js';
-import { waitUntil } from '../../harness/wait.js';
-import { supervise } from './harness/workloads.js';
+import type { TestClient } from './clients/client.ts';
+import { clientsOf } from './clients/index.ts';
+import { runUnderFault } from './harness/failing-run.ts';
+import { FAULTS, inject, type Fault } from './harness/faults.ts';
+import { ruleExamples, type Program } from './harness/program.ts';
+import { Scenario } from './harness/scenario.ts';
+import { waitUntil } from '../../harness/wait.ts';
+import { supervise } from './harness/workloads.ts';
 
 type Section = 'Incorrect' | 'Correct';
 

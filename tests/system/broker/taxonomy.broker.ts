@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { rows, supersOf } from '../../../src/taxonomy/index.js';
-import { kafkaClassPath } from './harness/kafka-jars.js';
+import { rows, supersOf } from '../../../src/taxonomy/index.ts';
+import { kafkaClassPath } from './harness/kafka-jars.ts';
 
 describe('the taxonomy and the kafka-clients jar', () => {
   let lines: string[] = [];

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { shared } from '../../../vitest.config.js';
+import { shared } from '../../../vitest.config.ts';
 
 const isExtra = process.env['KAFKA_TEST_CLIENTS'] === 'extra';
 

@@ -6,8 +6,8 @@ import type * as Confluent from '@confluentinc/kafka-javascript';
 import type * as Platformatic from '@platformatic/kafka';
 import type * as Kafkajs from 'kafkajs';
 import type * as Rdkafka from 'node-rdkafka';
-import type { RunnerClient } from '../../harness/runner/runners.js';
-import { wrapped, WRAPPERS, type Wrapper } from '../../harness/runner/kafkajs-wrappers.js';
+import type { RunnerClient } from '../../harness/runner/runners.ts';
+import { wrapped, WRAPPERS, type Wrapper } from '../../harness/runner/kafkajs-wrappers.ts';
 
 export interface Message {
   readonly key?: string;

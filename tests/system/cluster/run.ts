@@ -10,14 +10,14 @@
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { startBrokers, type Broker } from '../broker/harness/broker.js';
-import { Cluster } from '../broker/harness/cluster.js';
-import { kafkaClassPath, missingPrerequisite } from '../broker/harness/kafka-jars.js';
-import { HOST } from '../broker/harness/proxy.js';
-import { waitUntil } from '../../harness/wait.js';
-import { runnerFile, type RunnerClient } from '../../harness/runner/runners.js';
-import { CLIENTS, type ClientName } from './clients.js';
-import { startService } from './running-service.js';
+import { startBrokers, type Broker } from '../broker/harness/broker.ts';
+import { Cluster } from '../broker/harness/cluster.ts';
+import { kafkaClassPath, missingPrerequisite } from '../broker/harness/kafka-jars.ts';
+import { HOST } from '../broker/harness/proxy.ts';
+import { waitUntil } from '../../harness/wait.ts';
+import { runnerFile, type RunnerClient } from '../../harness/runner/runners.ts';
+import { CLIENTS, type ClientName } from './clients.ts';
+import { startService } from './running-service.ts';
 
 /** Disturbs the cluster. `progress` resolves when every service has committed again. */
 type Disturbance = (topic: string, progress: () => Promise<unknown>) => Promise<void>;

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { waitUntil } from '../../harness/wait.js';
-import type { Call, ServiceOptions } from './service.js';
+import { waitUntil } from '../../harness/wait.ts';
+import type { Call, ServiceOptions } from './service.ts';
 
 /** Far longer than the last calls take on a healthy cluster. */
 const EXIT_TIMEOUT_MS = 60_000;

@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { CLIENTS, type ClientName, type ClusterClient } from './clients.js';
+import { CLIENTS, type ClientName, type ClusterClient } from './clients.ts';
 
 export interface ServiceOptions {
   /** Also the transactional id. */

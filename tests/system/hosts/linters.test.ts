@@ -10,9 +10,9 @@ import { ESLint as ESLint10 } from 'eslint';
 import { defineConfig } from 'eslint/config';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import plugin from '../../../dist/index.js';
-import { FIXABLE } from '../../harness/checked.js';
-import { installed } from '../packed/fresh-project.js';
-import { copyPrograms } from '../../harness/thoroughness.js';
+import { FIXABLE } from '../../harness/checked.ts';
+import { installed } from '../packed/fresh-project.ts';
+import { copyPrograms } from '../../harness/thoroughness.ts';
 
 const require = createRequire(import.meta.url);
 const programs = realpathSync(mkdtempSync(path.join(tmpdir(), 'programs-')));

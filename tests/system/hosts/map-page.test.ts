@@ -5,10 +5,10 @@ import { pathToFileURL } from 'node:url';
 import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { htmlPage } from '../../../src/cli/map/html.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { startChromium } from '../../harness/map/chromium.js';
-import { mapOfFile } from '../../harness/map/map-of.js';
+import { htmlPage } from '../../../src/cli/map/html.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { startChromium } from '../../harness/map/chromium.ts';
+import { mapOfFile } from '../../harness/map/map-of.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 const FILES = [

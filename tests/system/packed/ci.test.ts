@@ -3,9 +3,9 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { installed, run, succeeds, type Project } from './fresh-project.js';
-import { plantSecondAbort } from './second-abort.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { installed, run, succeeds, type Project } from './fresh-project.ts';
+import { plantSecondAbort } from './second-abort.ts';
 
 const SLOW = 300_000;
 const EXAMPLE = 'src/publish.js';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { installed, run, succeeds, type Project } from './fresh-project.js';
+import { installed, run, succeeds, type Project } from './fresh-project.ts';
 
 let project: Project;
 

@@ -10,10 +10,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import semver from 'semver';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { blocksUnder } from '../../harness/manual/rule-documents.js';
-import { BIN, INSTALL, run, succeeds } from './fresh-project.js';
-import { committedRepository, IDENTITY } from './repository.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { blocksUnder } from '../../harness/manual/rule-documents.ts';
+import { BIN, INSTALL, run, succeeds } from './fresh-project.ts';
+import { committedRepository, IDENTITY } from './repository.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 

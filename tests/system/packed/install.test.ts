@@ -2,10 +2,10 @@ import { cp, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { BIN, INSTALL, packed, run, succeeds } from './fresh-project.js';
-import { committedRepository, served } from './repository.js';
-import { plantSecondAbort } from './second-abort.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { BIN, INSTALL, packed, run, succeeds } from './fresh-project.ts';
+import { committedRepository, served } from './repository.ts';
+import { plantSecondAbort } from './second-abort.ts';
 
 const setups = path.join(import.meta.dirname, '../../../examples/setups');
 const NAME = 'eslint-plugin-kafka-transactions';

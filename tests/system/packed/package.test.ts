@@ -1,10 +1,10 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { linksLeaving } from '../../harness/manual/document-links.js';
-import { changesIn } from '../../harness/manual/documented-changes.js';
-import { BIN, copied, installed, packed, run, succeeds, type Project } from './fresh-project.js';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { linksLeaving } from '../../harness/manual/document-links.ts';
+import { changesIn } from '../../harness/manual/documented-changes.ts';
+import { BIN, copied, installed, packed, run, succeeds, type Project } from './fresh-project.ts';
 
 const SLOW = 300_000;
 const VERSIONS = IS_EXHAUSTIVE ? ['5.4', '5.6', '5.9', '6.0', '7.1'] : ['5.4', '7.1'];

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { succeeds } from './fresh-project.js';
+import { succeeds } from './fresh-project.ts';
 
 /** Writes a program that runs this Node.js with some options. */
 async function writeNode(file: string, options: readonly string[] = []): Promise<void> {

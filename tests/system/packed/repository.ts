@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { succeeds } from './fresh-project.js';
+import { succeeds } from './fresh-project.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 

@@ -1,10 +1,10 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import plugin from '../../../src/index.js';
-import { IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { installed, run, succeeds, type Project } from './fresh-project.js';
-import { ABORTS_ONCE, plantSecondAbort } from './second-abort.js';
+import plugin from '../../../src/index.ts';
+import { IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { installed, run, succeeds, type Project } from './fresh-project.ts';
+import { ABORTS_ONCE, plantSecondAbort } from './second-abort.ts';
 
 const SLOW = 300_000;
 

@@ -2,9 +2,9 @@ import { cp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { ESLint } from 'eslint';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { copyPrograms, IS_EXHAUSTIVE } from '../../harness/thoroughness.js';
-import { copied, INSTALL, packed, run, succeeds, type Project } from './fresh-project.js';
-import { plantSecondAbort } from './second-abort.js';
+import { copyPrograms, IS_EXHAUSTIVE } from '../../harness/thoroughness.ts';
+import { copied, INSTALL, packed, run, succeeds, type Project } from './fresh-project.ts';
+import { plantSecondAbort } from './second-abort.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, caller, KAFKA_MODULE, mistake, TestProject } from '../../harness/linted-project.js';
+import { ATOMICALLY, caller, KAFKA_MODULE, mistake, TestProject } from '../../harness/linted-project.ts';
 
 const require = createRequire(import.meta.url);
 const commonJs = require.resolve('../../../dist/index.cjs');

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { project } from '../../harness/temporary-project.js';
+import { project } from '../../harness/temporary-project.ts';
 
 const dist = path.join(import.meta.dirname, '../../../dist');
 const CHECK = [path.join(dist, 'kafka-transactions.js'), 'check', 'a.js'];

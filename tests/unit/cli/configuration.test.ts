@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CORRECT, FLOATING, RULE } from '../../harness/checked.js';
-import { invoked } from '../../harness/invoked.js';
-import { project } from '../../harness/temporary-project.js';
+import { CORRECT, FLOATING, RULE } from '../../harness/checked.ts';
+import { invoked } from '../../harness/invoked.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 it.each(['map', 'explain'])(
   '%s names its configuration, and executes none with --no-config-lookup',

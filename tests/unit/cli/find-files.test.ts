@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { findFiles } from '../../../src/cli/find-files.js';
-import { relativePath } from '../../../src/support/relative-path.js';
-import { project } from '../../harness/temporary-project.js';
+import { findFiles } from '../../../src/cli/find-files.ts';
+import { relativePath } from '../../../src/support/relative-path.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 const empty = (...names: string[]): Record<string, string> =>
   Object.fromEntries(names.map((name) => [name, '']));

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { read } from '../../harness/checked.js';
-import { invoked } from '../../harness/invoked.js';
+import { read } from '../../harness/checked.ts';
+import { invoked } from '../../harness/invoked.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 

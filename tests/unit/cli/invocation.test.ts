@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { invocationOf } from '../../../src/cli/invocation.js';
-import { project } from '../../harness/temporary-project.js';
+import { invocationOf } from '../../../src/cli/invocation.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 const NAME = 'eslint-plugin-kafka-transactions';
 const PACKAGE = `node_modules/${NAME}`;

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { project } from '../../harness/temporary-project.js';
+import { project } from '../../harness/temporary-project.ts';
 
 const CLI = path.join(import.meta.dirname, '../../../dist/kafka-transactions.js');
 

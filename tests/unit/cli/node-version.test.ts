@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import semver from 'semver';
 import { describe, expect, it } from 'vitest';
-import { posingAs, versionOfNodejs } from '../../harness/older-node.js';
-import { project } from '../../harness/temporary-project.js';
+import { posingAs, versionOfNodejs } from '../../harness/older-node.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 const CLI = path.join(root, 'dist/kafka-transactions.js');

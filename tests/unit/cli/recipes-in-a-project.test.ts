@@ -5,11 +5,11 @@ import { builtinRules } from 'eslint/use-at-your-own-risk';
 import ts from 'typescript';
 import tseslint from 'typescript-eslint';
 import { expect, it } from 'vitest';
-import { recipeSource } from '../../../scripts/build/recipe-source.js';
-import { RECIPE_CLIENTS, RECIPE_NAMES } from '../../../src/cli/recipes.js';
-import { CLIENT_TYPES } from '../../harness/client-types.js';
-import { POSTGRES_START_UP } from '../../harness/outbox-page.js';
-import { invoked } from '../../harness/invoked.js';
+import { recipeSource } from '../../../scripts/build/recipe-source.ts';
+import { RECIPE_CLIENTS, RECIPE_NAMES } from '../../../src/cli/recipes.ts';
+import { CLIENT_TYPES } from '../../harness/client-types.ts';
+import { POSTGRES_START_UP } from '../../harness/outbox-page.ts';
+import { invoked } from '../../harness/invoked.ts';
 
 const folder = path.join(import.meta.dirname, '../..');
 const RECIPES = RECIPE_CLIENTS.flatMap((client) => RECIPE_NAMES.map((name) => [client, name] as const));

@@ -1,16 +1,16 @@
 /* The `recipe` command, and how `check` points to it. tests/system/broker runs the recipes. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { recipeSource } from '../../../scripts/build/recipe-source.js';
-import { CLIENT_RECIPE_NAMES, RECIPE_NAMES } from '../../../src/cli/recipes.js';
-import { lint } from '../../harness/lint.js';
-import { POSTGRES_START_UP } from '../../harness/outbox-page.js';
-import { sampleOf } from '../../harness/thoroughness.js';
-import { blocksUnder, documentOf } from '../../harness/manual/rule-documents.js';
-import { RUNNER_CLIENTS, RUNNERS } from '../../harness/runner/runners.js';
-import { checked } from '../../harness/checked.js';
-import { invoked } from '../../harness/invoked.js';
-import { project } from '../../harness/temporary-project.js';
+import { recipeSource } from '../../../scripts/build/recipe-source.ts';
+import { CLIENT_RECIPE_NAMES, RECIPE_NAMES } from '../../../src/cli/recipes.ts';
+import { lint } from '../../harness/lint.ts';
+import { POSTGRES_START_UP } from '../../harness/outbox-page.ts';
+import { sampleOf } from '../../harness/thoroughness.ts';
+import { blocksUnder, documentOf } from '../../harness/manual/rule-documents.ts';
+import { RUNNER_CLIENTS, RUNNERS } from '../../harness/runner/runners.ts';
+import { checked } from '../../harness/checked.ts';
+import { invoked } from '../../harness/invoked.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 const RECIPES = RUNNER_CLIENTS.flatMap((client) => RECIPE_NAMES.map((name) => [client, name] as const));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { invoked } from '../../harness/invoked.js';
+import plugin from '../../../src/index.ts';
+import { invoked } from '../../harness/invoked.ts';
 
 describe('kafka-transactions rule', () => {
   it('lists the rules', async () => {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { knownNames, rowsCalled } from '../../../src/clients/called.js';
-import { appearancesOf } from '../../../src/clients/appearances.js';
-import { profiles, spellingsOf } from '../../../src/clients/index.js';
-import { closeNames } from '../../../src/support/syntax/close-names.js';
-import { categoryOf, rows } from '../../../src/taxonomy/index.js';
-import { invoked, plain } from '../../harness/invoked.js';
+import { knownNames, rowsCalled } from '../../../src/clients/called.ts';
+import { appearancesOf } from '../../../src/clients/appearances.ts';
+import { profiles, spellingsOf } from '../../../src/clients/index.ts';
+import { closeNames } from '../../../src/support/syntax/close-names.ts';
+import { categoryOf, rows } from '../../../src/taxonomy/index.ts';
+import { invoked, plain } from '../../harness/invoked.ts';
 
 const asked = (...args: string[]) => invoked(['taxonomy', ...args], '.', { env: { COLUMNS: '120' } });
 

@@ -4,17 +4,17 @@ import { join, dirname } from 'node:path';
 import { satisfies } from 'semver';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.js';
+import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.ts';
 import {
   moduleShapeOf,
   neverOccurs,
   profileOf,
   resolveTypeName,
   typeOf,
-} from '../../../src/clients/index.js';
-import { rowsRaisedBy, type Operation } from '../../../src/taxonomy/index.js';
-import { loadWithoutBinding, type NativeClient } from '../../harness/clients/librdkafka-binding.js';
-import { classesOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.js';
+} from '../../../src/clients/index.ts';
+import { rowsRaisedBy, type Operation } from '../../../src/taxonomy/index.ts';
+import { loadWithoutBinding, type NativeClient } from '../../harness/clients/librdkafka-binding.ts';
+import { classesOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.ts';
 
 const require = createRequire(import.meta.url);
 const NAME = '@confluentinc/kafka-javascript';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { moduleShapeOf } from '../../../src/clients/index.js';
-import { lint } from '../../harness/lint.js';
+import { moduleShapeOf } from '../../../src/clients/index.ts';
+import { lint } from '../../harness/lint.ts';
 
 describe('drop-in forks', () => {
   it.each([

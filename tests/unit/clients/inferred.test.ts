@@ -1,6 +1,6 @@
 /* The errors that Apache's client throws, and the reports that depend on their causes. */
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../harness/lint.js';
+import { rulesIn } from '../../harness/lint.ts';
 
 const program = (body: string): string => `import * as kafka from '@shop/bus';
 export async function publish(producer, record) {

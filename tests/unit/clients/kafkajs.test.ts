@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { KAFKAJS_ERRORS, UNKNOWN_CODE } from '../../../src/clients/codes/kafkajs.js';
-import { moduleShapeOf, profileOf, spellingsOf, typeOf } from '../../../src/clients/index.js';
-import { rows, rowsRaisedBy, type Operation, type Row } from '../../../src/taxonomy/index.js';
-import { classesOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.js';
+import { KAFKAJS_ERRORS, UNKNOWN_CODE } from '../../../src/clients/codes/kafkajs.ts';
+import { moduleShapeOf, profileOf, spellingsOf, typeOf } from '../../../src/clients/index.ts';
+import { rows, rowsRaisedBy, type Operation, type Row } from '../../../src/taxonomy/index.ts';
+import { classesOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.ts';
 
 const require = createRequire(import.meta.url);
 const profile = profileOf('kafkajs');

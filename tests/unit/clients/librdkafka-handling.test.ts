@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.js';
+import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.ts';
 import {
   handlingOf,
   HANDLINGS,
   HEALED_BY_ABORT,
   type ResponseAction,
   type Request,
-} from '../../../src/clients/librdkafka-handling.js';
-import { rows } from '../../../src/taxonomy/index.js';
+} from '../../../src/clients/librdkafka-handling.ts';
+import { rows } from '../../../src/taxonomy/index.ts';
 
 const require = createRequire(import.meta.url);
 const SOURCES = join(dirname(require.resolve('node-rdkafka/package.json')), 'deps', 'librdkafka', 'src');

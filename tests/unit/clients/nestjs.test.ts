@@ -2,8 +2,8 @@ import 'reflect-metadata';
 import * as nest from '@nestjs/microservices';
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
-import { moduleShapeOf, typeOf } from '../../../src/clients/index.js';
-import { NEST_MODULES } from '../../../src/clients/nestjs.js';
+import { moduleShapeOf, typeOf } from '../../../src/clients/index.ts';
+import { NEST_MODULES } from '../../../src/clients/nestjs.ts';
 
 const require = createRequire(import.meta.url);
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { profiles } from '../../../src/clients/index.js';
-import { CLIENT_PACKAGES, isClientPackage } from '../../../src/clients/packages.js';
+import { profiles } from '../../../src/clients/index.ts';
+import { CLIENT_PACKAGES, isClientPackage } from '../../../src/clients/packages.ts';
 
 it("lists exactly the packages of the profiles' modules", () => {
   const modules = profiles.flatMap((profile) => Object.keys(profile.modules));

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import * as platformatic from '@platformatic/kafka';
 import { describe, expect, it } from 'vitest';
-import { PLATFORMATIC_ERRORS } from '../../../src/clients/codes/platformatic.js';
-import { moduleShapeOf, neverOccurs, profileOf, typeOf } from '../../../src/clients/index.js';
-import { rowsRaisedBy, type Operation } from '../../../src/taxonomy/index.js';
-import { classesOf, innerOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.js';
-import { rulesIn } from '../../harness/lint.js';
+import { PLATFORMATIC_ERRORS } from '../../../src/clients/codes/platformatic.ts';
+import { moduleShapeOf, neverOccurs, profileOf, typeOf } from '../../../src/clients/index.ts';
+import { rowsRaisedBy, type Operation } from '../../../src/taxonomy/index.ts';
+import { classesOf, innerOf, rejectionOf, rowsOf } from '../../harness/clients/observed-error.ts';
+import { rulesIn } from '../../harness/lint.ts';
 
 const profile = profileOf('platformatic');
 const exported: Readonly<Record<string, unknown>> = platformatic;

@@ -12,14 +12,14 @@ import {
   type CallStyle,
   type ClientProfile,
   type Member,
-} from '../../../src/clients/index.js';
+} from '../../../src/clients/index.ts';
 import {
   categoryOf,
   isRowId,
   OPERATIONS,
   rowsRaisedBy,
   type Operation,
-} from '../../../src/taxonomy/index.js';
+} from '../../../src/taxonomy/index.ts';
 
 const STYLES: readonly CallStyle[] = ['promise', 'callback', 'either', 'sync'];
 

@@ -2,12 +2,12 @@ import { createRequire } from 'node:module';
 import ts from 'typescript';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.js';
-import { moduleShapeOf, neverOccurs, profileOf, spellingsOf, typeOf } from '../../../src/clients/index.js';
-import { librdkafkaError } from '../../../src/clients/rdkafka.js';
-import { rows } from '../../../src/taxonomy/index.js';
-import { loadWithoutBinding, type NativeClient } from '../../harness/clients/librdkafka-binding.js';
-import { isVariant, layersOf } from '../../harness/clients/observed-error.js';
+import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.ts';
+import { moduleShapeOf, neverOccurs, profileOf, spellingsOf, typeOf } from '../../../src/clients/index.ts';
+import { librdkafkaError } from '../../../src/clients/rdkafka.ts';
+import { rows } from '../../../src/taxonomy/index.ts';
+import { loadWithoutBinding, type NativeClient } from '../../harness/clients/librdkafka-binding.ts';
+import { isVariant, layersOf } from '../../harness/clients/observed-error.ts';
 
 const require = createRequire(import.meta.url);
 const profile = profileOf('rdkafka');

@@ -1,10 +1,10 @@
 /* The steps of "Add a client" in CONTRIBUTING.md that the compiler cannot ask for. */
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { profileOf, profiles } from '../../../src/clients/index.js';
-import { CLIENT_PACKAGES } from '../../../src/clients/packages.js';
-import { CLIENT_MODULES } from '../../../src/settings.js';
-import { rulesIn } from '../../harness/lint.js';
+import { profileOf, profiles } from '../../../src/clients/index.ts';
+import { CLIENT_PACKAGES } from '../../../src/clients/packages.ts';
+import { CLIENT_MODULES } from '../../../src/settings.ts';
+import { rulesIn } from '../../harness/lint.ts';
 
 const urlOf = (file: string): URL => new URL(`../../../${file}`, import.meta.url);
 const textOf = (file: string): string => readFileSync(urlOf(file), 'utf8');

@@ -5,10 +5,10 @@
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { messagesOf } from '../../harness/lint.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { afterFirstOffer, offersOf } from '../../harness/offered.js';
+import plugin from '../../../src/index.ts';
+import { messagesOf } from '../../harness/lint.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { afterFirstOffer, offersOf } from '../../harness/offered.ts';
 
 const fixed = (code: string, filename = 'program.js'): string =>
   new Linter().verifyAndFix(

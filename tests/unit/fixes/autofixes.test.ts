@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { lint } from '../../harness/lint.js';
-import { SEND_ONCE, offersOf } from '../../harness/offered.js';
+import { lint } from '../../harness/lint.ts';
+import { SEND_ONCE, offersOf } from '../../harness/offered.ts';
 
 const offerOf = (code: string, rule: RegExp, cwd?: string) => offersOf(code, 'app.ts', rule, cwd)[0];
 const tierOf = (code: string, rule: RegExp) => offerOf(code, rule)?.summary.split(':')[0];

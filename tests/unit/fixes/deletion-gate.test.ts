@@ -3,13 +3,13 @@
  * fails one condition.
  */
 import { describe, expect, it } from 'vitest';
-import { analyse } from '../../../src/analysis/index.js';
-import type { FixContext } from '../../../src/fixes/candidate.js';
-import { isSafeDeletion } from '../../../src/fixes/deletion-gate.js';
-import { removed } from '../../../src/fixes/editing/change.js';
-import { messagesOf } from '../../harness/lint.js';
-import { sourceOf } from '../../harness/source-of.js';
-import { confluent, kafkajs, rdkafka } from '../../harness/client-preludes.js';
+import { analyse } from '../../../src/analysis/index.ts';
+import type { FixContext } from '../../../src/fixes/candidate.ts';
+import { isSafeDeletion } from '../../../src/fixes/deletion-gate.ts';
+import { removed } from '../../../src/fixes/editing/change.ts';
+import { messagesOf } from '../../harness/lint.ts';
+import { sourceOf } from '../../harness/source-of.ts';
+import { confluent, kafkajs, rdkafka } from '../../harness/client-preludes.ts';
 
 /** A name, a part of the program, and what takes its place. */
 type Twin = readonly [string, string | RegExp, string];

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { analyse } from '../../../src/analysis/index.js';
-import type { FixContext } from '../../../src/fixes/candidate.js';
-import { effectsOf, type Effect } from '../../../src/fixes/effects.js';
-import { AST_NODE_TYPES as T } from '../../../src/support/syntax/estree.js';
-import { nodesIn } from '../../../src/support/syntax/walk.js';
-import { kafkajs } from '../../harness/client-preludes.js';
-import { sourceOf } from '../../harness/source-of.js';
+import { analyse } from '../../../src/analysis/index.ts';
+import type { FixContext } from '../../../src/fixes/candidate.ts';
+import { effectsOf, type Effect } from '../../../src/fixes/effects.ts';
+import { AST_NODE_TYPES as T } from '../../../src/support/syntax/estree.ts';
+import { nodesIn } from '../../../src/support/syntax/walk.ts';
+import { kafkajs } from '../../harness/client-preludes.ts';
+import { sourceOf } from '../../harness/source-of.ts';
 
 /** The effects of some statements inside a transaction. */
 function effectsIn(code: string): Effect[] {

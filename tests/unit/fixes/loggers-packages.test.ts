@@ -1,6 +1,6 @@
 /* An autofix deletes the log lines of each known logging package, and never the call of a monitor. */
 import { expect, it } from 'vitest';
-import { offersOf } from '../../harness/offered.js';
+import { offersOf } from '../../harness/offered.ts';
 
 // The commit's argument rules out a restart, so that the fix removes the resend.
 const tierWith = (setUp: string, call: string): string | undefined =>

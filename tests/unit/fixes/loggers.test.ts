@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { EDITOR_RESTART, offersOf } from '../../harness/offered.js';
+import { EDITOR_RESTART, offersOf } from '../../harness/offered.ts';
 
 const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'guessed-loggers-')));
 for (const [name, text] of Object.entries({

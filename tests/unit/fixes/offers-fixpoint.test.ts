@@ -8,11 +8,11 @@ import * as parser from '@typescript-eslint/parser';
 import { Linter, type Rule } from 'eslint';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { analysisOf } from '../../../src/analysis/index.js';
-import plugin from '../../../src/index.js';
-import { CLIENT_TYPES } from '../../harness/client-types.js';
-import { parses } from '../../harness/lint.js';
-import { afterFirstOffer } from '../../harness/offered.js';
+import { analysisOf } from '../../../src/analysis/index.ts';
+import plugin from '../../../src/index.ts';
+import { CLIENT_TYPES } from '../../harness/client-types.ts';
+import { parses } from '../../harness/lint.ts';
+import { afterFirstOffer } from '../../harness/offered.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 

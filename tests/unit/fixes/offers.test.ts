@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { Linter, type Rule } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../../src/cli/check/result.js';
-import { createRule } from '../../../src/rules/create-rule.js';
-import { FIXABLE, FIXABLE_RULE, FIXED, read } from '../../harness/checked.js';
-import { exportedRun, itWithholds, transactionWithHandler } from '../../harness/fixes/withheld.js';
-import { project } from '../../harness/temporary-project.js';
+import type { CheckResult } from '../../../src/cli/check/result.ts';
+import { createRule } from '../../../src/rules/create-rule.ts';
+import { FIXABLE, FIXABLE_RULE, FIXED, read } from '../../harness/checked.ts';
+import { exportedRun, itWithholds, transactionWithHandler } from '../../harness/fixes/withheld.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 it('keeps a report whose change cannot be built, says why, and fixes the others', () => {
   const broken = `${FIXABLE}// breaks\n`;

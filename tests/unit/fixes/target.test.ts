@@ -4,8 +4,8 @@ import path from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { afterAll, expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { afterFirstOffer } from '../../harness/offered.js';
+import plugin from '../../../src/index.ts';
+import { afterFirstOffer } from '../../harness/offered.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'target-'));
 writeFileSync(path.join(folder, 'base.json'), '{ "compilerOptions": { "target": "ES2019" } } // shared');

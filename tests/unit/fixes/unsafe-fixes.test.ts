@@ -1,9 +1,9 @@
 import path from 'node:path';
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { checked, read } from '../../harness/checked.js';
-import { project } from '../../harness/temporary-project.js';
+import plugin from '../../../src/index.ts';
+import { checked, read } from '../../harness/checked.ts';
+import { project } from '../../harness/temporary-project.ts';
 
 const SETTINGS = { unsafeFixes: true };
 

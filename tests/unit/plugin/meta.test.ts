@@ -5,11 +5,11 @@ import { Linter } from 'eslint';
 import { defineConfig } from 'eslint/config';
 import { describe, expect, it } from 'vitest';
 import manifest from '../../../package.json' with { type: 'json' };
-import { documentationUrl } from '../../../src/documentation-url.js';
-import plugin from '../../../src/index.js';
-import type { Rule } from '../../../src/rules/create-rule.js';
-import { rules, type RuleName } from '../../../src/rules/index.js';
-import { untestedMessages } from '../../harness/message-coverage/reporter.js';
+import { documentationUrl } from '../../../src/documentation-url.ts';
+import plugin from '../../../src/index.ts';
+import type { Rule } from '../../../src/rules/create-rule.ts';
+import { rules, type RuleName } from '../../../src/rules/index.ts';
+import { untestedMessages } from '../../harness/message-coverage/reporter.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
 // `remote` wraps a rule's other messages, and is tested in tests/unit/analysis/project.

@@ -2,16 +2,16 @@ import { resolve } from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import { moduleShapeOf } from '../../../src/clients/index.js';
-import { analysisOf } from '../../../src/analysis/index.js';
-import plugin from '../../../src/index.js';
+import { moduleShapeOf } from '../../../src/clients/index.ts';
+import { analysisOf } from '../../../src/analysis/index.ts';
+import plugin from '../../../src/index.ts';
 import {
   CLIENT_MODULES,
   settingsOf,
   type ExportSetting,
   type KafkaTransactionsSettings,
-} from '../../../src/settings.js';
-import { STRICT_ON_MISTAKES } from '../../harness/presets.js';
+} from '../../../src/settings.ts';
+import { STRICT_ON_MISTAKES } from '../../harness/presets.ts';
 
 const cwd = resolve('/repository');
 const linter = new Linter({ cwd });

@@ -1,7 +1,7 @@
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { KAFKAJS } from '../../harness/twins.js';
+import plugin from '../../../src/index.ts';
+import { KAFKAJS } from '../../harness/twins.ts';
 
 const TEXT = `${KAFKAJS}
 export async function write(record) {

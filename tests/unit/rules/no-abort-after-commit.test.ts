@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { noAbortAfterCommit } from '../../../src/rules/no-abort-after-commit.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { begunPublisher, replaceablePublisher } from '../../harness/programs/kafkajs.js';
-import { messagesFrom } from '../../harness/reports.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { noAbortAfterCommit } from '../../../src/rules/no-abort-after-commit.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { begunPublisher, replaceablePublisher } from '../../harness/programs/kafkajs.ts';
+import { messagesFrom } from '../../harness/reports.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { noAbortableHandlingAroundAbort } from '../../../src/rules/no-abortable-handling-around-abort.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { begunPublisher } from '../../harness/programs/kafkajs.js';
-import { messagesFrom } from '../../harness/reports.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { noAbortableHandlingAroundAbort } from '../../../src/rules/no-abortable-handling-around-abort.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { begunPublisher } from '../../harness/programs/kafkajs.ts';
+import { messagesFrom } from '../../harness/reports.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { messagesOf } from '../../harness/lint.js';
-import { PUBLISHER } from '../../harness/publisher-program.js';
-import { fixesAndSuggestionsOf, messagesFrom } from '../../harness/reports.js';
-import { KAFKAJS, transaction } from '../../harness/twins.js';
+import { messagesOf } from '../../harness/lint.ts';
+import { PUBLISHER } from '../../harness/publisher-program.ts';
+import { fixesAndSuggestionsOf, messagesFrom } from '../../harness/reports.ts';
+import { KAFKAJS, transaction } from '../../harness/twins.ts';
 
 const RULE = 'no-blocked-publisher';
 

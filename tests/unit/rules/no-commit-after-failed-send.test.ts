@@ -1,6 +1,6 @@
-import { RuleTester } from '../../harness/rule-tester.js';
-import { noCommitAfterFailedSend } from '../../../src/rules/no-commit-after-failed-send.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { noCommitAfterFailedSend } from '../../../src/rules/no-commit-after-failed-send.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 const ruleTester = new RuleTester();
 

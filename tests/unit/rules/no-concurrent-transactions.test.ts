@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { noConcurrentTransactions } from '../../../src/rules/no-concurrent-transactions.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { lint } from '../../harness/lint.js';
-import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../harness/linted-project.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { noConcurrentTransactions } from '../../../src/rules/no-concurrent-transactions.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { lint } from '../../harness/lint.ts';
+import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../harness/linted-project.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const MESSAGES = {
   requests:

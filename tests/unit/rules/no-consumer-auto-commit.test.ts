@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { noConsumerAutoCommit } from '../../../src/rules/no-consumer-auto-commit.js';
-import { KAFKA_MODULE, TestProject } from '../../harness/linted-project.js';
-import { RuleTester } from '../../harness/rule-tester.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { noConsumerAutoCommit } from '../../../src/rules/no-consumer-auto-commit.ts';
+import { KAFKA_MODULE, TestProject } from '../../harness/linted-project.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 const message = (advice: string): string =>
   `This consumer also commits its offsets automatically, outside the transaction, so an abort can lose input. Set ${advice}.`;

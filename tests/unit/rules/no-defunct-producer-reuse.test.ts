@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { noDefunctProducerReuse } from '../../../src/rules/no-defunct-producer-reuse.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { lint, messagesOf } from '../../harness/lint.js';
-import { messagesFrom } from '../../harness/reports.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { noDefunctProducerReuse } from '../../../src/rules/no-defunct-producer-reuse.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { lint, messagesOf } from '../../harness/lint.ts';
+import { messagesFrom } from '../../harness/reports.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { noFloatingTransactionCall } from '../../../src/rules/no-floating-transaction-call.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { lint } from '../../harness/lint.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { noFloatingTransactionCall } from '../../../src/rules/no-floating-transaction-call.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { lint } from '../../harness/lint.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,6 +1,6 @@
-import { RuleTester } from '../../harness/rule-tester.js';
-import { noOperationOutsideTransaction } from '../../../src/rules/no-operation-outside-transaction.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { noOperationOutsideTransaction } from '../../../src/rules/no-operation-outside-transaction.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,10 +1,10 @@
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import manifest from '../../../package.json' with { type: 'json' };
-import plugin from '../../../src/index.js';
-import { RUNNER_FAULTS } from '../../../src/rules/messages/runner-faults.js';
-import { documentOf } from '../../harness/manual/rule-documents.js';
-import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../../harness/runner/runners.js';
+import plugin from '../../../src/index.ts';
+import { RUNNER_FAULTS } from '../../../src/rules/messages/runner-faults.ts';
+import { documentOf } from '../../harness/manual/rule-documents.ts';
+import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../../harness/runner/runners.ts';
 
 const headOf = (client: RunnerClient, version: string): string =>
   runnerSource(client)

@@ -1,9 +1,9 @@
 import * as parser from '@typescript-eslint/parser';
 import { expect, it } from 'vitest';
-import { noParallelSends } from '../../../src/rules/no-parallel-sends.js';
-import { TestProject } from '../../harness/linted-project.js';
-import { RuleTester } from '../../harness/rule-tester.js';
-import { confluent, kafkajs, platformatic } from '../../harness/client-preludes.js';
+import { noParallelSends } from '../../../src/rules/no-parallel-sends.ts';
+import { TestProject } from '../../harness/linted-project.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { confluent, kafkajs, platformatic } from '../../harness/client-preludes.ts';
 
 /** The body starts on line 5. */
 const publishing = (body: string, begin = 'transaction'): string => `

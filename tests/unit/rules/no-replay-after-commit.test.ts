@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { noReplayAfterCommit } from '../../../src/rules/no-replay-after-commit.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { lint } from '../../harness/lint.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { noReplayAfterCommit } from '../../../src/rules/no-replay-after-commit.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { lint } from '../../harness/lint.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const ruleTester = new RuleTester();
 

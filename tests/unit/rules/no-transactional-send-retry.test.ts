@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { noTransactionalSendRetry } from '../../../src/rules/no-transactional-send-retry.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { supervised } from '../../harness/fix-preludes.js';
-import { lint, messagesOf } from '../../harness/lint.js';
-import { begunPublisher } from '../../harness/programs/kafkajs.js';
-import { messagesFrom } from '../../harness/reports.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { noTransactionalSendRetry } from '../../../src/rules/no-transactional-send-retry.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { supervised } from '../../harness/fix-preludes.ts';
+import { lint, messagesOf } from '../../harness/lint.ts';
+import { begunPublisher } from '../../harness/programs/kafkajs.ts';
+import { messagesFrom } from '../../harness/reports.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { ATOMICALLY, KAFKA_MODULE, TestProject, type Files } from '../../harness/linted-project.js';
+import plugin from '../../../src/index.ts';
+import { ATOMICALLY, KAFKA_MODULE, TestProject, type Files } from '../../harness/linted-project.ts';
 
 const RULE = 'no-unchecked-transaction';
 

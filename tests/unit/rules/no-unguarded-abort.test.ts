@@ -1,6 +1,6 @@
-import { RuleTester } from '../../harness/rule-tester.js';
-import { noUnguardedAbort } from '../../../src/rules/no-unguarded-abort.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { noUnguardedAbort } from '../../../src/rules/no-unguarded-abort.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_ANALYSED_IMPORTERS, MAX_VISITED_IMPORTERS } from '../../../src/analysis/coverage-limits.js';
-import plugin from '../../../src/index.js';
-import { MANIFEST, NEW_PRODUCER, TestProject, type Files } from '../../harness/linted-project.js';
+import { MAX_ANALYSED_IMPORTERS, MAX_VISITED_IMPORTERS } from '../../../src/analysis/coverage-limits.ts';
+import plugin from '../../../src/index.ts';
+import { MANIFEST, NEW_PRODUCER, TestProject, type Files } from '../../harness/linted-project.ts';
 
 const RULE = 'no-unrecovered-producer';
 

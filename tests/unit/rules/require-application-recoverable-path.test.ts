@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { requireApplicationRecoverablePath } from '../../../src/rules/require-application-recoverable-path.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { supervised } from '../../harness/fix-preludes.js';
-import { messagesOf } from '../../harness/lint.js';
-import { messagesFrom } from '../../harness/reports.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { requireApplicationRecoverablePath } from '../../../src/rules/require-application-recoverable-path.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { supervised } from '../../harness/fix-preludes.ts';
+import { messagesOf } from '../../harness/lint.ts';
+import { messagesFrom } from '../../harness/reports.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,14 +1,14 @@
 import { Linter, type Rule } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../src/index.js';
-import { withCostlySteps } from '../../harness/costly-steps.js';
+import plugin from '../../../src/index.ts';
+import { withCostlySteps } from '../../harness/costly-steps.ts';
 import {
   KAFKA_MODULE,
   mistake,
   NEW_PRODUCER,
   TestProject,
   type Files,
-} from '../../harness/linted-project.js';
+} from '../../harness/linted-project.ts';
 
 const RULE = 'kafka-transactions/require-complete-analysis';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { requireMatchingOffsets } from '../../../src/rules/require-matching-offsets.js';
-import { lint } from '../../harness/lint.js';
-import { RuleTester } from '../../harness/rule-tester.js';
-import { eachBatch, SEND, sendOffsets } from '../../harness/programs/batches.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { requireMatchingOffsets } from '../../../src/rules/require-matching-offsets.ts';
+import { lint } from '../../harness/lint.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { eachBatch, SEND, sendOffsets } from '../../harness/programs/batches.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 const STOP = 'if (!isRunning() || isStale()) break;';
 const loop = (body = `${STOP} ${SEND}`): string => `for (const message of batch.messages) { ${body} }`;

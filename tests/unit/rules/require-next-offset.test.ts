@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../harness/lint.js';
-import { RuleTester } from '../../harness/rule-tester.js';
-import { requireNextOffset } from '../../../src/rules/require-next-offset.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { lint } from '../../harness/lint.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { requireNextOffset } from '../../../src/rules/require-next-offset.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 const ruleTester = new RuleTester();
 

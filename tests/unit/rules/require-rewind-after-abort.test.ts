@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { requireRewindAfterAbort } from '../../../src/rules/require-rewind-after-abort.js';
-import { lint } from '../../harness/lint.js';
-import { KAFKA_MODULE, TestProject } from '../../harness/linted-project.js';
-import { RuleTester } from '../../harness/rule-tester.js';
-import * as batches from '../../harness/programs/batches.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { requireRewindAfterAbort } from '../../../src/rules/require-rewind-after-abort.ts';
+import { lint } from '../../harness/lint.ts';
+import { KAFKA_MODULE, TestProject } from '../../harness/linted-project.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import * as batches from '../../harness/programs/batches.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 const SKIPS =
   'This handler goes on to the next record after an abort, so the next commit skips the aborted input.';
 const REWIND = `${SKIPS} After any error, even from the begin or the abort, call \`process.exit(1)\`, and have a supervisor restart the process.`;

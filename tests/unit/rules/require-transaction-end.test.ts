@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { requireTransactionEnd } from '../../../src/rules/require-transaction-end.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { begunPublisher } from '../../harness/programs/kafkajs.js';
-import { messagesFrom } from '../../harness/reports.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { requireTransactionEnd } from '../../../src/rules/require-transaction-end.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { begunPublisher } from '../../harness/programs/kafkajs.ts';
+import { messagesFrom } from '../../harness/reports.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const ruleTester = new RuleTester();
 

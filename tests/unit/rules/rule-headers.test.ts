@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { globSync } from 'tinyglobby';
 import { expect, it } from 'vitest';
-import { rules } from '../../../src/rules/index.js';
+import { rules } from '../../../src/rules/index.ts';
 
 const ANALYSIS = new URL('../../../src/analysis/', import.meta.url);
 

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { validOperationOrder } from '../../../src/rules/valid-operation-order.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
-import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../harness/linted-project.js';
-import { begunPublisher } from '../../harness/programs/kafkajs.js';
-import { messagesFrom } from '../../harness/reports.js';
-import { RuleTester } from '../../harness/rule-tester.js';
+import { validOperationOrder } from '../../../src/rules/valid-operation-order.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
+import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../harness/linted-project.ts';
+import { begunPublisher } from '../../harness/programs/kafkajs.ts';
+import { messagesFrom } from '../../harness/reports.ts';
+import { RuleTester } from '../../harness/rule-tester.ts';
 
 const CREATE = {
   kafkajs: NEW_PRODUCER,

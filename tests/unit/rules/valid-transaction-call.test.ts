@@ -1,6 +1,6 @@
-import { RuleTester } from '../../harness/rule-tester.js';
-import { validTransactionCall } from '../../../src/rules/valid-transaction-call.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { validTransactionCall } from '../../../src/rules/valid-transaction-call.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 const ruleTester = new RuleTester();
 

@@ -1,6 +1,6 @@
-import { RuleTester } from '../../harness/rule-tester.js';
-import { validTransactionalProducer } from '../../../src/rules/valid-transactional-producer.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+import { RuleTester } from '../../harness/rule-tester.ts';
+import { validTransactionalProducer } from '../../../src/rules/valid-transactional-producer.ts';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 /** The tester's type of the language options lacks `ecmaVersion`. */
 const forVersion = (ecmaVersion: number): object => ({ ecmaVersion });

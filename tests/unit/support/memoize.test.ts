@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { onceByKey, oncePer } from '../../../src/support/memoize.js';
+import { onceByKey, oncePer } from '../../../src/support/memoize.ts';
 
 it.each([
   ['onceByKey', onceByKey<object, undefined>],

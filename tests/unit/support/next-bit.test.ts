@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nextBit } from '../../../src/support/next-bit.js';
+import { nextBit } from '../../../src/support/next-bit.ts';
 
 it('gives each bit of a set in turn', () => {
   expect([0, 1, 2, 2 ** 29].map(nextBit)).toEqual([1, 2, 4, 2 ** 30]);

@@ -2,9 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import type { Category, RowId } from '../../../src/taxonomy/index.js';
-import { lint } from '../../harness/lint.js';
-import { confluent, kafkajs, platformatic } from '../../harness/client-preludes.js';
+import type { Category, RowId } from '../../../src/taxonomy/index.ts';
+import { lint } from '../../harness/lint.ts';
+import { confluent, kafkajs, platformatic } from '../../harness/client-preludes.ts';
 
 function rulesAfterChange(row: RowId, category: Category, programs: readonly string[]): unknown {
   const script = path.join(import.meta.dirname, 'changed-row.ts');

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { profiles, variantsInAnyStyle } from '../../../src/clients/index.js';
-import { INFERRED_PROFILES } from '../../../src/clients/inferred.js';
-import { CATEGORY_OVERRIDES, categoryOfError, categoryOverrideOf } from '../../../src/clients/overrides.js';
-import { CATEGORIES, categoryOf, isRowId, OPERATIONS, rowOf } from '../../../src/taxonomy/index.js';
+import { profiles, variantsInAnyStyle } from '../../../src/clients/index.ts';
+import { INFERRED_PROFILES } from '../../../src/clients/inferred.ts';
+import { CATEGORY_OVERRIDES, categoryOfError, categoryOverrideOf } from '../../../src/clients/overrides.ts';
+import { CATEGORIES, categoryOf, isRowId, OPERATIONS, rowOf } from '../../../src/taxonomy/index.ts';
 
 const errors = [...profiles, ...INFERRED_PROFILES].flatMap((profile) =>
   OPERATIONS.flatMap((operation) =>

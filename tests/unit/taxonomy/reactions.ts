@@ -7,9 +7,9 @@ import {
   variantsInAnyStyle,
   type ClientId,
   type ErrorVariant,
-} from '../../../src/clients/index.js';
-import { categoryOfError } from '../../../src/clients/overrides.js';
-import { breaksOnFailedEnd, breaksOnFailedSend } from '../../../src/clients/derived-facts.js';
+} from '../../../src/clients/index.ts';
+import { categoryOfError } from '../../../src/clients/overrides.ts';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../../../src/clients/derived-facts.ts';
 import {
   CATEGORIES,
   isAccepted,
@@ -17,8 +17,8 @@ import {
   stateAfter,
   type Category,
   type TransactionState,
-} from '../../../src/taxonomy/index.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.js';
+} from '../../../src/taxonomy/index.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
 
 const FALLIBLE = ['send', 'sendOffsets', 'commit', 'abort'] as const;
 type Fallible = (typeof FALLIBLE)[number];

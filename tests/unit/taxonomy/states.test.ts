@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { CATEGORIES, isAccepted, OPERATIONS, stateAfter } from '../../../src/taxonomy/index.js';
-import { lint } from '../../harness/lint.js';
-import { MATRIX } from './reactions.js';
+import { CATEGORIES, isAccepted, OPERATIONS, stateAfter } from '../../../src/taxonomy/index.ts';
+import { lint } from '../../harness/lint.ts';
+import { MATRIX } from './reactions.ts';
 
 it.each([
   ['send', ['must-abort', 'must-abort', 'must-abort', 'defunct', 'must-abort']],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { PLATFORMATIC_ERRORS } from '../../../src/clients/codes/platformatic.js';
+import { PLATFORMATIC_ERRORS } from '../../../src/clients/codes/platformatic.ts';
 import {
   apiOf,
   CATEGORIES,
@@ -19,7 +19,7 @@ import {
   rowsUnder,
   supersOf,
   type RowId,
-} from '../../../src/taxonomy/index.js';
+} from '../../../src/taxonomy/index.ts';
 
 /** KIP-1050's tables: exception, category from the Producer API, category from the Transaction API. */
 const KIP_1050 = [

@@ -13,15 +13,15 @@
  *   tail = result.catch(() => {});
  *   await result;
  */
-import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import { isRedelivering } from '../../kafka/consumers/consumers.js';
-import type { ClientCall } from '../../kafka/events.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
-import { soleError, soleErrorOfAnyKind } from '../queries/sole-error.js';
-import { BlockingWrites } from './blocking-writes.js';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import type { Exit, Interpreter } from '../../engine/interpreter.ts';
+import { isRedelivering } from '../../kafka/consumers/consumers.ts';
+import type { ClientCall } from '../../kafka/events.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import { soleError, soleErrorOfAnyKind } from '../queries/sole-error.ts';
+import { BlockingWrites } from './blocking-writes.ts';
 
 /** What follows a failure: another call, another iteration of a loop, or whatever the importers do. */
 type Sequel = 'call' | 'iteration' | 'importers';

@@ -5,14 +5,14 @@
  *   tail = tail.then(() => transact(record));             // a queue that keeps the rejection
  *   const producer = await (cached ??= connect());        // a cached promise that has rejected
  */
-import type { ErrorOrigin } from '../../domain/errors.js';
-import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { Interpreter, SharedTarget } from '../../engine/interpreter.js';
-import { accessedName, allInstructionsOf } from '../../ir/uses.js';
-import type { DetailOf } from '../finding-kind.js';
-import { isWriteTested } from '../recovery/fates/path-effects.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import { entrySiteOf, isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Interpreter, SharedTarget } from '../../engine/interpreter.ts';
+import { accessedName, allInstructionsOf } from '../../ir/uses.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { isWriteTested } from '../recovery/fates/path-effects.ts';
 
 /** An assignment of a shared variable or field, on all of its paths. */
 interface Write {
@@ -40,7 +40,11 @@ export class BlockingWrites {
   readonly #bySite = new Map<Site, Write>();
   readonly #byEntry = new Map<Site, Write[]>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   note(state: State, value: Value, site: Site, { name }: SharedTarget): void {
     const write = this.#bySite.getOrInsertComputed(site, () => {

@@ -2,16 +2,16 @@
  * Finds out what the branch behind a never-true test would do if an error reached it. This observes the
  * second run of never-true.ts, which lets errors pass such tests.
  */
-import type { ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { type VariantTable } from '../../domain/variants.js';
-import { finalAbortVariants, unknownVariants } from '../../kafka/errors/effects.js';
-import type { Observer, OperationEvent } from '../../kafka/events.js';
-import { compareInTransaction } from '../../kafka/records/record-comparison.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
-import { assumedBranchOf } from './never-true.js';
-import { soleError } from '../queries/sole-error.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { type VariantTable } from '../../domain/variants.ts';
+import { finalAbortVariants, unknownVariants } from '../../kafka/errors/effects.ts';
+import type { Observer, OperationEvent } from '../../kafka/events.ts';
+import { compareInTransaction } from '../../kafka/records/record-comparison.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
+import { assumedBranchOf } from './never-true.ts';
+import { soleError } from '../queries/sole-error.ts';
 
 export interface DeadBranch {
   /** The site of its condition. */

@@ -14,17 +14,17 @@
  *     throw error;
  *   });
  */
-import { neverOccurs, type ClientId } from '../../../clients/index.js';
-import { isCanonicalName } from '../../../taxonomy/index.js';
-import { encloses } from '../../domain/sites.js';
-import { functionsLeadingTo } from '../../engine/limits/gaps.js';
-import type { Entry, Interpreter } from '../../engine/interpreter.js';
-import { readsProperty } from '../../ir/property-reads.js';
-import type { CheckContext } from '../check.js';
-import { asksForOtherApi } from './other-api-errors.js';
-import { isAboutKafka, isOwnField, NAMING, quotedPartsOf } from './tested-properties.js';
-import { callsParameter, hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.js';
-import type { TestRecord } from './test-record.js';
+import { neverOccurs, type ClientId } from '../../../clients/index.ts';
+import { isCanonicalName } from '../../../taxonomy/index.ts';
+import { encloses } from '../../domain/sites.ts';
+import { functionsLeadingTo } from '../../engine/limits/gaps.ts';
+import type { Entry, Interpreter } from '../../engine/interpreter.ts';
+import { readsProperty } from '../../ir/property-reads.ts';
+import type { CheckContext } from '../check.ts';
+import { asksForOtherApi } from './other-api-errors.ts';
+import { isAboutKafka, isOwnField, NAMING, quotedPartsOf } from './tested-properties.ts';
+import { callsParameter, hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.ts';
+import type { TestRecord } from './test-record.ts';
 
 /** The entry points that pass a transaction to unknown code. */
 type EscapingEntries = ReadonlySet<Entry | undefined>;

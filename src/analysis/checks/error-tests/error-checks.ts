@@ -20,20 +20,20 @@
  *   });
  *   await tx.abort();
  */
-import { variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { Fact, State } from '../../domain/state.js';
-import { fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.js';
-import type { VariantTable } from '../../domain/variants.js';
-import { hasFollowedErrorsTo } from '../../engine/limits/gaps.js';
-import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
-import type { Entry } from '../../engine/interpreter.js';
-import type { Block, Location } from '../../ir/instructions.js';
-import type { ErrorTests } from '../../kafka/errors/error-tests.js';
-import type { Observer } from '../../kafka/events.js';
-import { isCanonicalName, REPEATED_ABORT } from '../../../taxonomy/index.js';
-import type { CheckContext } from '../check.js';
-import { callFrom, userSite } from '../queries/report-sites.js';
+import { variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Fact, State } from '../../domain/state.ts';
+import { fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.ts';
+import type { VariantTable } from '../../domain/variants.ts';
+import { hasFollowedErrorsTo } from '../../engine/limits/gaps.ts';
+import { isHandledForFramework } from '../../engine/servers/error-handlers.ts';
+import type { Entry } from '../../engine/interpreter.ts';
+import type { Block, Location } from '../../ir/instructions.ts';
+import type { ErrorTests } from '../../kafka/errors/error-tests.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { isCanonicalName, REPEATED_ABORT } from '../../../taxonomy/index.ts';
+import type { CheckContext } from '../check.ts';
+import { callFrom, userSite } from '../queries/report-sites.ts';
 import {
   asksForAbortable,
   asksForFailedSend,
@@ -42,16 +42,16 @@ import {
   questionWithGuess,
   seemsToAskForAbortable,
   type Question,
-} from './tested-properties.js';
-import { onlyThrows } from '../failed-abort/unreached-abort.js';
+} from './tested-properties.ts';
+import { onlyThrows } from '../failed-abort/unreached-abort.ts';
 import {
   reportAbortableTest,
   verdictOn,
   type AbortableTest,
   type AbortHandling,
-} from '../failed-abort/abortable-tests.js';
-import { maySeeOtherErrors, reportIfDead } from './dead-tests.js';
-import type { TestRecord } from './test-record.js';
+} from '../failed-abort/abortable-tests.ts';
+import { maySeeOtherErrors, reportIfDead } from './dead-tests.ts';
+import type { TestRecord } from './test-record.ts';
 
 /**
  * Whether an error left one of `calls` before it was caught. In `save().catch(…)`, `save()` runs outside a

@@ -7,23 +7,23 @@
  * for a commit, and never for a send. After any other operation, a test that can be true in some other
  * context is assumed to be meant for that context.
  */
-import { profileOf } from '../../../clients/index.js';
-import { DoubtReason } from '../../domain/doubts.js';
-import { variantsOf, type ErrorOrigin } from '../../domain/errors.js';
-import { looksLikeKafkaErrorTest } from '../../name-guesses/errors.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { fieldNameOf, type Term, type Value } from '../../domain/values.js';
-import { maskOf, type VariantTable } from '../../domain/variants.js';
-import { isHandledForFramework } from '../../engine/servers/error-handlers.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { hasFollowedErrorsTo } from '../../engine/limits/gaps.js';
-import type { Location } from '../../ir/instructions.js';
-import { unknownVariants } from '../../kafka/errors/effects.js';
-import type { AssumedPasses } from '../../kafka/errors/error-tests.js';
-import type { Observer } from '../../kafka/events.js';
-import { isCanonicalName, isRetriable, RETRIABLE_CATEGORIES } from '../../../taxonomy/index.js';
-import type { CheckContext } from '../check.js';
-import { userSite } from '../queries/report-sites.js';
+import { profileOf } from '../../../clients/index.ts';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { variantsOf, type ErrorOrigin } from '../../domain/errors.ts';
+import { looksLikeKafkaErrorTest } from '../../name-guesses/errors.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { fieldNameOf, type Term, type Value } from '../../domain/values.ts';
+import { maskOf, type VariantTable } from '../../domain/variants.ts';
+import { isHandledForFramework } from '../../engine/servers/error-handlers.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { hasFollowedErrorsTo } from '../../engine/limits/gaps.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { unknownVariants } from '../../kafka/errors/effects.ts';
+import type { AssumedPasses } from '../../kafka/errors/error-tests.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { isCanonicalName, isRetriable, RETRIABLE_CATEGORIES } from '../../../taxonomy/index.ts';
+import type { CheckContext } from '../check.ts';
+import { userSite } from '../queries/report-sites.ts';
 import {
   alternativesOf,
   categoryAskedFor,
@@ -31,7 +31,7 @@ import {
   isOwnField,
   questionOf,
   wordsOfTest,
-} from './tested-properties.js';
+} from './tested-properties.ts';
 
 /** A branch on the error of an operation, in one calling context. */
 export interface ErrorBranch {

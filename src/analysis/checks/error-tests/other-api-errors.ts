@@ -1,7 +1,7 @@
 /* The errors that a client raises for its admin API or its consumers. The profiles list only a producer's. */
-import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.js';
-import { profileOf, type ClientId } from '../../../clients/index.js';
-import type { Question } from './tested-properties.js';
+import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.ts';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
+import type { Question } from './tested-properties.ts';
 
 /** Parts of the names of those errors' classes, and of librdkafka's local codes for them. */
 const CLASSES =

@@ -1,7 +1,7 @@
-import type { ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { Entry } from '../../engine/interpreter.js';
-import type { Question } from './tested-properties.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Entry } from '../../engine/interpreter.ts';
+import type { Question } from './tested-properties.ts';
 
 /** One test in the source, with all that has reached it. Only error-checks.ts writes it. */
 export interface TestRecord extends Question {

@@ -2,14 +2,14 @@
  * Describes a test on an error, such as `error.code === 7`, as a `Question`: which field is compared with
  * which value. Also decides whether the test can only be meant for a Kafka producer's errors.
  */
-import { CATEGORY_WORDS, FLAG_LIKE, NAME_LIKE, TYPE_LIKE } from '../../name-guesses/errors.js';
-import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.js';
-import { isFlag } from '../../../clients/index.js';
-import type { TestedError } from '../../domain/named-tests.js';
-import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../../domain/values.js';
-import { maskOf, variantsIn, variantTable, type VariantTable } from '../../domain/variants.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { classNameOf } from '../../kafka/errors/evaluation.js';
+import { CATEGORY_WORDS, FLAG_LIKE, NAME_LIKE, TYPE_LIKE } from '../../name-guesses/errors.ts';
+import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.ts';
+import { isFlag } from '../../../clients/index.ts';
+import type { TestedError } from '../../domain/named-tests.ts';
+import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../../domain/values.ts';
+import { maskOf, variantsIn, variantTable, type VariantTable } from '../../domain/variants.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { classNameOf } from '../../kafka/errors/evaluation.ts';
 import {
   categoryDoc,
   categoryOf,
@@ -21,8 +21,8 @@ import {
   type Category,
   type Operation,
   type RowId,
-} from '../../../taxonomy/index.js';
-import { applicationErrorNamesOf } from '../../engine/errors/application-error-names.js';
+} from '../../../taxonomy/index.ts';
+import { applicationErrorNamesOf } from '../../engine/errors/application-error-names.ts';
 
 /** What a test asks of an error. */
 export interface Question {

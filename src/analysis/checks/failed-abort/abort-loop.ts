@@ -9,16 +9,16 @@
  * Accepted:
  *   await tx.abort().catch(() => process.exit(1));
  */
-import { DoubtReason } from '../../domain/doubts.js';
-import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { finalAbortVariants } from '../../kafka/errors/effects.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
-import { certainOrAssumedOrigins, reportError, type Check } from '../check.js';
-import { silenceReasonAt } from '../silence-reason.js';
-import { CleanUpAborts } from '../queries/clean-up-aborts.js';
-import { assumedBranchOf } from '../error-tests/never-true.js';
-import { repetitionOf } from '../queries/report-sites.js';
+import { DoubtReason } from '../../domain/doubts.ts';
+import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { finalAbortVariants } from '../../kafka/errors/effects.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
+import { certainOrAssumedOrigins, reportError, type Check } from '../check.ts';
+import { silenceReasonAt } from '../silence-reason.ts';
+import { CleanUpAborts } from '../queries/clean-up-aborts.ts';
+import { assumedBranchOf } from '../error-tests/never-true.ts';
+import { repetitionOf } from '../queries/report-sites.ts';
 
 /** Undecided tests of a counter or a flag, as opposed to tests of the error. */
 const STATE_TESTS = DoubtReason.Progress | DoubtReason.SharedFlag;

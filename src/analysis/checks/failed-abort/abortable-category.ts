@@ -13,13 +13,13 @@
  * Accepted:
  *   await tx.abort().catch(() => process.exit(1));
  */
-import { REPEATED_ABORT } from '../../../taxonomy/index.js';
-import { has, Status, type ErrorOrigin } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import { constantTextOf } from '../../domain/values.js';
-import { reportError, type Check } from '../check.js';
-import { callFrom } from '../queries/report-sites.js';
-import { hasSecondAbort } from './unreached-abort.js';
+import { REPEATED_ABORT } from '../../../taxonomy/index.ts';
+import { has, Status, type ErrorOrigin } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import { constantTextOf } from '../../domain/values.ts';
+import { reportError, type Check } from '../check.ts';
+import { callFrom } from '../queries/report-sites.ts';
+import { hasSecondAbort } from './unreached-abort.ts';
 
 const ABORTABLE = REPEATED_ABORT.neverRaised;
 

@@ -13,15 +13,15 @@
  * Accepted:
  *   await tx.abort();
  */
-import type { ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import type { Location } from '../../ir/instructions.js';
-import { reportError, type CheckContext } from '../check.js';
-import { callFrom, userSite } from '../queries/report-sites.js';
-import { quotedPartsOf, seemsToAskForAbortable, type Question } from '../error-tests/tested-properties.js';
-import { hasSecondAbort, useOfCurriedHandler } from './unreached-abort.js';
-import type { TestRecord } from '../error-tests/test-record.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { reportError, type CheckContext } from '../check.ts';
+import { callFrom, userSite } from '../queries/report-sites.ts';
+import { quotedPartsOf, seemsToAskForAbortable, type Question } from '../error-tests/tested-properties.ts';
+import { hasSecondAbort, useOfCurriedHandler } from './unreached-abort.ts';
+import type { TestRecord } from '../error-tests/test-record.ts';
 
 /** A test for abortable errors, in one calling context. */
 export interface AbortableTest {

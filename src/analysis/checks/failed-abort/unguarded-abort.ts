@@ -9,16 +9,16 @@
  * Accepted:
  *   try { await tx.send(record); } catch (error) { await tx.abort().catch(console.error); throw error; }
  */
-import { isTimeout } from '../../../taxonomy/index.js';
-import { profileOf } from '../../../clients/index.js';
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { encloses, isWithin, type Site } from '../../domain/sites.js';
-import { maskOf, rowsIn, without } from '../../domain/variants.js';
-import { errorsIn } from '../../engine/errors/error-flow.js';
-import type { Exit } from '../../engine/interpreter.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
-import { hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.js';
-import { callFrom } from '../queries/report-sites.js';
+import { isTimeout } from '../../../taxonomy/index.ts';
+import { profileOf } from '../../../clients/index.ts';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { encloses, isWithin, type Site } from '../../domain/sites.ts';
+import { maskOf, rowsIn, without } from '../../domain/variants.ts';
+import { errorsIn } from '../../engine/errors/error-flow.ts';
+import type { Exit } from '../../engine/interpreter.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import { hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.ts';
+import { callFrom } from '../queries/report-sites.ts';
 
 /** Where an error ends up: a handler, an unknown call, or `caller` for the caller of the entry point. */
 type Recipient = Site | 'caller';

@@ -5,14 +5,14 @@
  *
  * This file reads the instructions of such a handler instead, to tell what its branch would do.
  */
-import { JAVA_ABORT } from '../../../clients/java-methods.js';
-import type { ErrorOrigin } from '../../domain/errors.js';
-import { encloses, type Site } from '../../domain/sites.js';
-import { isLogCall } from '../../engine/calls/escalation.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import type { Block, Location } from '../../ir/instructions.js';
-import { allInstructionsOf } from '../../ir/uses.js';
-import { functionAround, userSite } from '../queries/report-sites.js';
+import { JAVA_ABORT } from '../../../clients/java-methods.ts';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import { encloses, type Site } from '../../domain/sites.ts';
+import { isLogCall } from '../../engine/calls/escalation.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import type { Block, Location } from '../../ir/instructions.ts';
+import { allInstructionsOf } from '../../ir/uses.ts';
+import { functionAround, userSite } from '../queries/report-sites.ts';
 
 const ABORTS: readonly string[] = ['abort', JAVA_ABORT];
 

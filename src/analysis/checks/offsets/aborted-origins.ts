@@ -1,10 +1,10 @@
 /* Finds the errors after which a consumer's transaction is discarded. */
-import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import type { State } from '../../domain/state.js';
-import { certainOrigins } from '../check.js';
-import { soleError } from '../queries/sole-error.js';
-import type { Fates } from '../recovery/fates/fates.js';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import type { State } from '../../domain/state.ts';
+import { certainOrigins } from '../check.ts';
+import { soleError } from '../queries/sole-error.ts';
+import type { Fates } from '../recovery/fates/fates.ts';
 
 /** The origins of a path's only error, if its transaction is discarded, and the consumer is not stopped. */
 export function abortedOrigins(fates: Fates, state: State, error: ErrorRecord): ErrorOrigin[] {

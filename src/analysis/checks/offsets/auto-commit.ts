@@ -9,20 +9,20 @@
  * Accepted:
  *   await consumer.run({ eachMessage: transactWithOffsets, autoCommit: false });
  */
-import { profileOf, type ClientId } from '../../../clients/index.js';
-import { AUTO_COMMIT_KEY } from '../../../clients/java-methods.js';
-import { reachable } from '../../domain/reachability.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { constantTextOf, type Value } from '../../domain/values.js';
-import { consumerPolledBy } from '../../kafka/consumers/polled-consumers.js';
-import { sourceValueOf } from '../../engine/calls/reached-code.js';
-import { sourcesIn } from '../../kafka/consumers/batches.js';
-import { autoCommitIn } from '../../kafka/consumers/consumers.js';
-import type { ClientCall } from '../../kafka/events.js';
-import { firstSetting, settingIn } from '../../kafka/settings-reader.js';
-import type { Check } from '../check.js';
-import type { DetailOf } from '../finding-kind.js';
-import { useOfClientMember } from '../queries/client-members.js';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
+import { AUTO_COMMIT_KEY } from '../../../clients/java-methods.ts';
+import { reachable } from '../../domain/reachability.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { constantTextOf, type Value } from '../../domain/values.ts';
+import { consumerPolledBy } from '../../kafka/consumers/polled-consumers.ts';
+import { sourceValueOf } from '../../engine/calls/reached-code.ts';
+import { sourcesIn } from '../../kafka/consumers/batches.ts';
+import { autoCommitIn } from '../../kafka/consumers/consumers.ts';
+import type { ClientCall } from '../../kafka/events.ts';
+import { firstSetting, settingIn } from '../../kafka/settings-reader.ts';
+import type { Check } from '../check.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { useOfClientMember } from '../queries/client-members.ts';
 
 interface Consumer {
   readonly client: ClientId;

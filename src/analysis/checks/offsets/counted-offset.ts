@@ -13,12 +13,12 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  */
-import type { Site } from '../../domain/sites.js';
-import { fieldNameOf, nameIn, ownersOf, type Value } from '../../domain/values.js';
-import { derivesFrom, isBatchRecords, isStartOfBatch } from '../../kafka/consumers/batches.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { about, type Check, type CheckReport } from '../check.js';
-import { keepsValue, positionsIn } from './sent-offsets.js';
+import type { Site } from '../../domain/sites.ts';
+import { fieldNameOf, nameIn, ownersOf, type Value } from '../../domain/values.ts';
+import { derivesFrom, isBatchRecords, isStartOfBatch } from '../../kafka/consumers/batches.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { about, type Check, type CheckReport } from '../check.ts';
+import { keepsValue, positionsIn } from './sent-offsets.ts';
 
 /** The operands of a sum, without their conversions: `a` and `1n` for `String(BigInt(a) + 1n)`. */
 function addendsOf(value: Value): Value[] {

@@ -6,15 +6,15 @@
  *   totals[record.key] = record.value;    // what it has computed from them
  *   await table.insert(records);          // a copy elsewhere
  */
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { Flag, hasFlag, type Value } from '../../domain/values.js';
-import { isPolledBatch } from '../../kafka/consumers/polled-consumers.js';
-import { sourceValueOf } from '../../engine/calls/reached-code.js';
-import { hasWrites } from '../../engine/calls/skipped-effects.js';
-import type { Interpreter, Invocation, Position } from '../../engine/interpreter.js';
-import type { Variable } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { Flag, hasFlag, type Value } from '../../domain/values.ts';
+import { isPolledBatch } from '../../kafka/consumers/polled-consumers.ts';
+import { sourceValueOf } from '../../engine/calls/reached-code.ts';
+import { hasWrites } from '../../engine/calls/skipped-effects.ts';
+import type { Interpreter, Invocation, Position } from '../../engine/interpreter.ts';
+import type { Variable } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
 
 /** Whether a value is a literal, a counter or a time, which cannot hold records. */
 export const isScalar = (value: Value): boolean =>
@@ -38,7 +38,11 @@ interface Store {
 export class KeptBatches {
   readonly #stores: Store[] = [];
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   /** Only a store before the commit can hold the records of a transaction that is then aborted. */
   #add({ isOnSuccessPath, sessions }: State, site: Site, holder?: Site): void {

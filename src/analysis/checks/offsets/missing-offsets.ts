@@ -13,14 +13,14 @@
  *   await tx.sendOffsets(nextOffsets);
  *   await tx.commit();
  */
-import { reachable } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { derivesFrom, isDelivered, usesHandlerArgument } from '../../kafka/consumers/batches.js';
-import { clusterOf } from '../../kafka/creations.js';
-import type { Creation, OperationEvent } from '../../kafka/events.js';
-import type { Check } from '../check.js';
+import { reachable } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Value } from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { derivesFrom, isDelivered, usesHandlerArgument } from '../../kafka/consumers/batches.ts';
+import { clusterOf } from '../../kafka/creations.ts';
+import type { Creation, OperationEvent } from '../../kafka/events.ts';
+import type { Check } from '../check.ts';
 
 export const missingOffsets: Check = ({ interpreter, report }) => {
   /** For each begin, its first send of a consumed record. */

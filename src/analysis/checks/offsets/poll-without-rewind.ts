@@ -17,22 +17,22 @@
  *     for (const partition of records.partitions()) consumer.seek(partition, firstOffsetOf(partition));
  *   }
  */
-import { profileOf } from '../../../clients/index.js';
-import { has, newStatus, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isNullish, shapeOf, type Value } from '../../domain/values.js';
-import { isSubset } from '../../domain/variants.js';
-import { consumerPolledBy, isConsumer } from '../../kafka/consumers/polled-consumers.js';
-import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
-import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { looksLikeProducerCreation } from '../../name-guesses/clients.js';
-import { about, type Check } from '../check.js';
-import { isScalar, KeptBatches } from './kept-batches.js';
-import { onlyObserves } from '../records/effects.js';
-import { abortedOrigins } from './aborted-origins.js';
-import { soleErrorOfAnyKind } from '../queries/sole-error.js';
+import { profileOf } from '../../../clients/index.ts';
+import { has, newStatus, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { isNullish, shapeOf, type Value } from '../../domain/values.ts';
+import { isSubset } from '../../domain/variants.ts';
+import { consumerPolledBy, isConsumer } from '../../kafka/consumers/polled-consumers.ts';
+import { errorsWhere, mark } from '../../engine/errors/error-flow.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { looksLikeProducerCreation } from '../../name-guesses/clients.ts';
+import { about, type Check } from '../check.ts';
+import { isScalar, KeptBatches } from './kept-batches.ts';
+import { onlyObserves } from '../records/effects.ts';
+import { abortedOrigins } from './aborted-origins.ts';
+import { soleErrorOfAnyKind } from '../queries/sole-error.ts';
 
 /** The path has polled since the error. */
 const POLLED = newStatus();

@@ -9,13 +9,13 @@
  * Accepted:
  *   await tx.sendOffsets(offsetsAt(String(BigInt(message.offset) + 1n)));
  */
-import { profileOf, typeOf } from '../../../clients/index.js';
-import { fieldNameOf, shapeOf, type Term, type Value } from '../../domain/values.js';
-import { isPolledBatch } from '../../kafka/consumers/polled-consumers.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { about, type Check } from '../check.js';
-import type { DetailOf } from '../finding-kind.js';
-import { isConversion, keepsValue, positionsIn, TO_NUMBER } from './sent-offsets.js';
+import { profileOf, typeOf } from '../../../clients/index.ts';
+import { fieldNameOf, shapeOf, type Term, type Value } from '../../domain/values.ts';
+import { isPolledBatch } from '../../kafka/consumers/polled-consumers.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { about, type Check } from '../check.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { isConversion, keepsValue, positionsIn, TO_NUMBER } from './sent-offsets.ts';
 
 /** Whether a term reads one item of a list: in a loop, as `list[index]` or as `list[0]`. */
 const isListItem = (term: Term): boolean =>
@@ -32,8 +32,12 @@ const isField = (value: Value | undefined, name: string): boolean =>
  * (`message`, `messages`), or because the code reads their `key` or `value`.
  */
 class ConsumedRecords {
+  private readonly interpreter: Interpreter | undefined;
+
   /** Without `interpreter`, neither a poll nor a read of `key` or `value` identifies a record. */
-  constructor(private readonly interpreter?: Interpreter) {}
+  constructor(interpreter?: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   isList(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;

@@ -2,11 +2,11 @@
  * Records the calls of `resolveOffset` that come before a commit or after an error. After one, the consumer
  * skips the input of an aborted transaction even if the handler throws.
  */
-import type { ErrorOrigin } from '../../domain/errors.js';
-import { hasEnded, isActive } from '../../domain/sessions.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { newMark, type State } from '../../domain/state.js';
-import type { ClientCall, OperationEvent } from '../../kafka/events.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import { hasEnded, isActive } from '../../domain/sessions.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { newMark, type State } from '../../domain/state.ts';
+import type { ClientCall, OperationEvent } from '../../kafka/events.ts';
 
 /** The path has resolved an offset of its batch that no transaction has committed. */
 const RESOLVED = newMark();

@@ -1,8 +1,8 @@
 /* Finds the offsets in the argument of `sendOffsets`, and the conversions around them. */
-import type { State } from '../../domain/state.js';
-import { nameIn, ownersOf, untyped, type Term, type Value } from '../../domain/values.js';
-import type { Location } from '../../ir/instructions.js';
-import { classNameOf } from '../../kafka/errors/evaluation.js';
+import type { State } from '../../domain/state.ts';
+import { nameIn, ownersOf, untyped, type Term, type Value } from '../../domain/values.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { classNameOf } from '../../kafka/errors/evaluation.ts';
 
 export const TO_NUMBER: ReadonlySet<string> = new Set(['Number', 'BigInt', 'parseInt', 'unary+', 'Math.max']);
 

@@ -14,12 +14,12 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  */
-import { encloses, isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
-import { newMark } from '../../domain/state.js';
-import { shapeOf } from '../../domain/values.js';
-import { derivesFrom, isBatchPayload, isUncommittedOffsets } from '../../kafka/consumers/batches.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { about, type Check } from '../check.js';
+import { encloses, isWithin, entrySiteOf, type Site } from '../../domain/sites.ts';
+import { newMark } from '../../domain/state.ts';
+import { shapeOf } from '../../domain/values.ts';
+import { derivesFrom, isBatchPayload, isUncommittedOffsets } from '../../kafka/consumers/batches.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { about, type Check } from '../check.ts';
 
 /** The path has resolved an offset, or has passed the batch to unknown code that may do so. */
 const RESOLVED = newMark();

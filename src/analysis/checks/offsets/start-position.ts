@@ -12,13 +12,13 @@
  *   const stream = await consumer.consume({ topics, autocommit: false, mode: 'committed' });
  *   for await (const message of stream) await transact(message).catch(() => process.exit(1));
  */
-import { profileOf } from '../../../clients/index.js';
-import type { Site } from '../../domain/sites.js';
-import { fieldNameOf, constantTextOf, type Value } from '../../domain/values.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { settingIn, type Setting } from '../../kafka/settings-reader.js';
-import { about, type Check } from '../check.js';
-import type { DetailOf } from '../finding-kind.js';
+import { profileOf } from '../../../clients/index.ts';
+import type { Site } from '../../domain/sites.ts';
+import { fieldNameOf, constantTextOf, type Value } from '../../domain/values.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { settingIn, type Setting } from '../../kafka/settings-reader.ts';
+import { about, type Check } from '../check.ts';
+import type { DetailOf } from '../finding-kind.ts';
 
 type WrongMode = DetailOf<'start-position'>;
 

@@ -19,13 +19,13 @@
  *   await tx.sendOffsets(offsetsAt(String(BigInt(batch.lastOffset()) + 1n)));
  *   await tx.commit();
  */
-import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
-import { newMark, type State } from '../../domain/state.js';
-import { kindOf } from '../../kafka/api.js';
-import { derivesFrom, isBatchRecords, isEndOfBatch, isHighWatermark } from '../../kafka/consumers/batches.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { isModelCode } from '../../project/project.js';
-import { about, type Check } from '../check.js';
+import { isWithin, entrySiteOf, type Site } from '../../domain/sites.ts';
+import { newMark, type State } from '../../domain/state.ts';
+import { kindOf } from '../../kafka/api.ts';
+import { derivesFrom, isBatchRecords, isEndOfBatch, isHighWatermark } from '../../kafka/consumers/batches.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { isModelCode } from '../../project/project.ts';
+import { about, type Check } from '../check.ts';
 
 /** The path has entered the loop over a batch, and has not come to its end. */
 const UNFINISHED = newMark();

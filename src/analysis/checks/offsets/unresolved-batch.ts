@@ -14,11 +14,11 @@
  *   await tx.commit();
  *   payload.resolveOffset(batch.lastOffset());
  */
-import type { Site } from '../../domain/sites.js';
-import { shapeOf, type Value } from '../../domain/values.js';
-import { isBatchPayload } from '../../kafka/consumers/batches.js';
-import { settingIn } from '../../kafka/settings-reader.js';
-import { about, type Check } from '../check.js';
+import type { Site } from '../../domain/sites.ts';
+import { shapeOf, type Value } from '../../domain/values.ts';
+import { isBatchPayload } from '../../kafka/consumers/batches.ts';
+import { settingIn } from '../../kafka/settings-reader.ts';
+import { about, type Check } from '../check.ts';
 
 export const unresolvedBatch: Check = ({ interpreter, report }) => {
   const { project, values } = interpreter;

@@ -4,11 +4,11 @@
  *
  *   catch (error) { await tx.abort().catch(log); await producer.disconnect(); throw error; }
  */
-import { has, Status, type ErrorRecord, type Reaction } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import { surfacedAtExit } from './exits.js';
-import type { Fates } from '../recovery/fates/fates.js';
+import { has, Status, type ErrorRecord, type Reaction } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { Exit, Interpreter } from '../../engine/interpreter.ts';
+import { surfacedAtExit } from './exits.ts';
+import type { Fates } from '../recovery/fates/fates.ts';
 
 /**
  * Whether the abort's error has taken the place of this one in an outer handler. After

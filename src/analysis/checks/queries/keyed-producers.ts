@@ -2,13 +2,13 @@
  * All producers that one line creates are the same value to the analysis. If they are stored under keys or
  * indices, as in `producers[partition]`, that value stands for several producers.
  */
-import type { HeapObject } from '../../domain/heap.js';
-import { reachable } from '../../domain/reachability.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import { hasConstantKeys } from '../../engine/objects/keys.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { elementInstancesOf } from '../../engine/objects/objects.js';
+import type { HeapObject } from '../../domain/heap.ts';
+import { reachable } from '../../domain/reachability.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import { hasConstantKeys } from '../../engine/objects/keys.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { elementInstancesOf } from '../../engine/objects/objects.ts';
 
 /** The contents of an object that may each stand for several values, like the elements of a list. */
 function summarisedIn(object: HeapObject): readonly Value[] {

@@ -1,10 +1,10 @@
 /* Where a finding is reported: at the code that has to change. */
-import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
-import { encloses, isWithin, type Site } from '../../domain/sites.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import type { Location } from '../../ir/instructions.js';
-import { isModelCode } from '../../project/project.js';
-import type { Value } from '../../domain/values.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.ts';
+import { encloses, isWithin, type Site } from '../../domain/sites.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { isModelCode } from '../../project/project.ts';
+import type { Value } from '../../domain/values.ts';
 
 /** The nearest site in the project's own code. */
 export const userSite = (site: Site): Site =>

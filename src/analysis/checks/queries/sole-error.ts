@@ -1,8 +1,8 @@
 /* What follows a second error, such as a failed abort, says nothing about how the first one is handled. */
-import type { ErrorRecord } from '../../domain/errors.js';
-import { isWithin } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isAbortAlwaysRefused } from '../../kafka/errors/effects.js';
+import type { ErrorRecord } from '../../domain/errors.ts';
+import { isWithin } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { isAbortAlwaysRefused } from '../../kafka/errors/effects.ts';
 
 /** The only error of a path, even if it is the application's own or an abort's. */
 export const soleErrorOfAnyKind = ({ errors }: State): ErrorRecord | undefined =>

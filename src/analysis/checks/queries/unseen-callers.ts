@@ -2,11 +2,11 @@
  * Tells whether the calls of a function that a check has seen are all of them. A retry helper may also serve
  * a database, and a method that its own class calls may have other callers in the files that import it.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { encloses, type Site } from '../../domain/sites.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { encloses, type Site } from '../../domain/sites.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
 
 /** The places that call a function of this name, or pass it on. */
 const mentionsOf = oncePer(({ name }: IrFunction, { functions }: IrModule): Location[] =>

@@ -2,10 +2,10 @@
  * Records the handlers that send a record of their own, presumably a dead letter. That keeps the failed
  * record, unless the handler sends it in the failed transaction and then aborts that.
  */
-import type { ErrorOrigin } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import { newMark, type State } from '../../domain/state.js';
-import type { ClientCall, Observer, OperationEvent } from '../../kafka/events.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import { newMark, type State } from '../../domain/state.ts';
+import type { ClientCall, Observer, OperationEvent } from '../../kafka/events.ts';
 
 /** The path has aborted a transaction together with its dead letter, and has not rewound since. */
 export const DISCARDED = newMark();

@@ -2,9 +2,9 @@
  * Describes the calls and writes of a program, so that two paths can be compared. Logging, counting, waiting
  * and alerting are left out, because they change nothing for a record.
  */
-import { structuralValueOf } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
 import {
   constantTextOf,
   fieldNameOf,
@@ -13,16 +13,16 @@ import {
   libraryNameOf,
   shapeOf,
   type Value,
-} from '../../domain/values.js';
-import { pathOfTerm } from '../../engine/calls/calls.js';
-import { writtenPath } from '../../engine/calls/logger-calls.js';
-import { literalsOf } from '../../engine/errors/reactions.js';
-import { stackOf, type Frame, type Interpreter, type Invocation } from '../../engine/interpreter.js';
-import { instructionsOf, isOnlyAwaited } from '../../ir/uses.js';
-import { looksLikeAlert } from '../../name-guesses/alerts.js';
-import { loggingNamedBy, looksLikeOnlyLogging } from '../../name-guesses/logging.js';
-import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
-import { isModelCode } from '../../project/project.js';
+} from '../../domain/values.ts';
+import { pathOfTerm } from '../../engine/calls/calls.ts';
+import { writtenPath } from '../../engine/calls/logger-calls.ts';
+import { literalsOf } from '../../engine/errors/reactions.ts';
+import { stackOf, type Frame, type Interpreter, type Invocation } from '../../engine/interpreter.ts';
+import { instructionsOf, isOnlyAwaited } from '../../ir/uses.ts';
+import { looksLikeAlert } from '../../name-guesses/alerts.ts';
+import { loggingNamedBy, looksLikeOnlyLogging } from '../../name-guesses/logging.ts';
+import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
+import { isModelCode } from '../../project/project.ts';
 
 /** A call, a write, or the end of an entry point. */
 export interface Effect {

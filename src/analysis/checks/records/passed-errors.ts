@@ -9,18 +9,18 @@
  *
  * A consumer learns of it only from a throw.
  */
-import type { ErrorOrigin, ErrorRecord, Reaction } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import { libraryNameOf, ownersOf, type Value } from '../../domain/values.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import { isProcess } from '../../engine/errors/exit-code.js';
-import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import type { Observer } from '../../kafka/events.js';
-import { looksLikeResponseClass } from '../../name-guesses/responses.js';
-import { surfacedAtExit } from '../queries/exits.js';
-import type { Fates } from '../recovery/fates/fates.js';
-import { isHttpErrorStatus } from '../recovery/fates/unseen-effects.js';
+import type { ErrorOrigin, ErrorRecord, Reaction } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import { libraryNameOf, ownersOf, type Value } from '../../domain/values.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
+import { isProcess } from '../../engine/errors/exit-code.ts';
+import type { Exit, Interpreter } from '../../engine/interpreter.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { looksLikeResponseClass } from '../../name-guesses/responses.ts';
+import { surfacedAtExit } from '../queries/exits.ts';
+import type { Fates } from '../recovery/fates/fates.ts';
+import { isHttpErrorStatus } from '../recovery/fates/unseen-effects.ts';
 
 /** Whether a value that is stored in an object makes the process fail: `process.exitCode = 1`. */
 export const setsExitCode = (target: Value, value: Value): boolean =>
@@ -46,10 +46,13 @@ export class PassedErrors {
   /** The assignments of a failing exit code. */
   readonly #exitCodes = new Set<Site>();
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly fates: Fates,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly fates: Fates;
+
+  constructor(interpreter: Interpreter, fates: Fates) {
+    this.interpreter = interpreter;
+    this.fates = fates;
+  }
 
   readonly observer: Observer = {
     retained: (_state, value, target, site) => {

@@ -8,14 +8,18 @@
  * A path that skips `markSent`, gives it a status, or calls `saveForRetry(row)` does not ignore the failure.
  * effects.ts says what is compared.
  */
-import type { ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { Receipt } from './receipts.js';
-import type { FailureEffect, RecordedEffects } from './recorded-effects.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Receipt } from './receipts.ts';
+import type { FailureEffect, RecordedEffects } from './recorded-effects.ts';
 
 /** Its answers are final once all entry points have run. */
 export class PathComparison {
-  constructor(private readonly effects: RecordedEffects) {}
+  private readonly effects: RecordedEffects;
+
+  constructor(effects: RecordedEffects) {
+    this.effects = effects;
+  }
 
   /** Whether no path without an error has an effect. Any difference in a receipt's arguments counts. */
   #isOwn(origin: ErrorOrigin, effect: FailureEffect): boolean {

@@ -7,9 +7,9 @@
  *
  * The end of a queue's job is one too, and so is the end of a route that responds with its result.
  */
-import { structuralValueOf } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import { newMark, type State } from '../../domain/state.js';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import { newMark, type State } from '../../domain/state.ts';
 import {
   constantTextOf,
   isNullish,
@@ -18,20 +18,20 @@ import {
   partsOf,
   untyped,
   type Value,
-} from '../../domain/values.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import { isOnRequest } from '../../engine/entry-points/invoke.js';
-import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.js';
-import { isCallersOutcome, isUnused } from '../../ir/uses.js';
-import { looksLikeOtherDelivery } from '../../name-guesses/alerts.js';
-import { looksLikeRelease } from '../../name-guesses/locks.js';
+} from '../../domain/values.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import { isOnRequest } from '../../engine/entry-points/invoke.ts';
+import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { isCallersOutcome, isUnused } from '../../ir/uses.ts';
+import { looksLikeOtherDelivery } from '../../name-guesses/alerts.ts';
+import { looksLikeRelease } from '../../name-guesses/locks.ts';
 import {
   looksLikeCompletion,
   looksLikeResponse,
   looksLikeResponseClass,
-} from '../../name-guesses/responses.js';
-import { pathOfCall } from './effects.js';
-import type { RecordSources } from './record-sources.js';
+} from '../../name-guesses/responses.ts';
+import { pathOfCall } from './effects.ts';
+import type { RecordSources } from './record-sources.ts';
 
 export interface Receipt {
   readonly kind: 'call' | 'response' | 'job';

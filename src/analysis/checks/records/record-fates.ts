@@ -3,21 +3,21 @@
  * do nothing for them. The checks and the fixes ask here, so that they cannot disagree. The other files of
  * this folder each observe one kind of evidence.
  */
-import { has, MAX_REACTIONS, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
-import type { Observer, OperationEvent } from '../../kafka/events.js';
-import type { Fate } from '../recovery/fates/fate.js';
-import type { Fates } from '../recovery/fates/fates.js';
-import { silenceReasonFor } from '../recovery/fates/path-effects.js';
-import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import { DeadLetters } from './dead-letters.js';
-import { onlyObserves } from './effects.js';
-import { PassedErrors } from './passed-errors.js';
-import { PathComparison } from './path-comparison.js';
-import { RecordedEffects } from './recorded-effects.js';
-import { Rewinds } from './rewinds.js';
+import { has, MAX_REACTIONS, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Exit, Interpreter } from '../../engine/interpreter.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
+import type { Observer, OperationEvent } from '../../kafka/events.ts';
+import type { Fate } from '../recovery/fates/fate.ts';
+import type { Fates } from '../recovery/fates/fates.ts';
+import { silenceReasonFor } from '../recovery/fates/path-effects.ts';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.ts';
+import { DeadLetters } from './dead-letters.ts';
+import { onlyObserves } from './effects.ts';
+import { PassedErrors } from './passed-errors.ts';
+import { PathComparison } from './path-comparison.ts';
+import { RecordedEffects } from './recorded-effects.ts';
+import { Rewinds } from './rewinds.ts';
 
 export type RecordFate =
   /** The caller gets the error, or the process ends, so whoever has supplied the records still has them. */
@@ -55,10 +55,12 @@ export class RecordFates {
   readonly rewinds: Rewinds;
   readonly observers: readonly Observer[];
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly fates: Fates,
-  ) {
+  private readonly interpreter: Interpreter;
+  private readonly fates: Fates;
+
+  constructor(interpreter: Interpreter, fates: Fates) {
+    this.interpreter = interpreter;
+    this.fates = fates;
     this.#passed = new PassedErrors(interpreter, fates);
     const effects = new RecordedEffects(interpreter);
     this.comparison = new PathComparison(effects);

@@ -1,17 +1,17 @@
 /*
  * Tells whether a value has to do with the records of a transaction, as `row.id` has after a send of `row`.
  */
-import { reachableFrom } from '../../../support/work-list.js';
-import { structuralValueOf } from '../../domain/reachability.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { constantTextOf, Flag, hasFlag, nameIn, partsOf, untyped, type Value } from '../../domain/values.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { isBatch, isDelivered, isDeliveredData } from '../../kafka/consumers/batches.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { bodyOf, inputsOf } from '../../kafka/records/records.js';
-import { looksLikeSentence } from '../../name-guesses/alerts.js';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { constantTextOf, Flag, hasFlag, nameIn, partsOf, untyped, type Value } from '../../domain/values.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { isBatch, isDelivered, isDeliveredData } from '../../kafka/consumers/batches.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { bodyOf, inputsOf } from '../../kafka/records/records.ts';
+import { looksLikeSentence } from '../../name-guesses/alerts.ts';
 
 /**
  * Whether a value is data that an entry point has got: an argument, a loop's element or a call's result. The
@@ -42,7 +42,11 @@ export class RecordSources {
   /** The payloads whose inputs are recorded already. */
   readonly #payloads = new Map<Site, Set<Value>>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   noteSend(event: OperationEvent): void {
     const { interpreter } = this;

@@ -1,19 +1,19 @@
 /* Records the calls and writes that follow each commit, and those that follow each failure. */
-import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import { structuralValueOf } from '../../domain/reachability.js';
-import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isNullish, type Value } from '../../domain/values.js';
-import { overlap } from '../../domain/variants.js';
-import { isOnRequest } from '../../engine/entry-points/invoke.js';
-import { errorsIn } from '../../engine/errors/error-flow.js';
-import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import { kindOf } from '../../kafka/api.js';
-import type { Observer } from '../../kafka/events.js';
-import { looksLikeHealthField } from '../../name-guesses/alerts.js';
-import { looksLikeOnlyLogging } from '../../name-guesses/logging.js';
-import { isModelCode } from '../../project/project.js';
-import { soleError, soleErrorOfAnyKind } from '../queries/sole-error.js';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import { entrySiteOf, isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { isNullish, type Value } from '../../domain/values.ts';
+import { overlap } from '../../domain/variants.ts';
+import { isOnRequest } from '../../engine/entry-points/invoke.ts';
+import { errorsIn } from '../../engine/errors/error-flow.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { kindOf } from '../../kafka/api.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { looksLikeHealthField } from '../../name-guesses/alerts.ts';
+import { looksLikeOnlyLogging } from '../../name-guesses/logging.ts';
+import { isModelCode } from '../../project/project.ts';
+import { soleError, soleErrorOfAnyKind } from '../queries/sole-error.ts';
 import {
   effectOf,
   isBookkeeping,
@@ -21,9 +21,9 @@ import {
   onlyObserves,
   pathOfCall,
   type Effect,
-} from './effects.js';
-import { isMadeForEffect, noteResponse, receiptOfCall, receiptOfExit, type Receipt } from './receipts.js';
-import { RecordSources } from './record-sources.js';
+} from './effects.ts';
+import { isMadeForEffect, noteResponse, receiptOfCall, receiptOfExit, type Receipt } from './receipts.ts';
+import { RecordSources } from './record-sources.ts';
 
 export interface CommitEffect extends Effect {
   readonly receipt?: Receipt | undefined;
@@ -76,7 +76,10 @@ export class RecordedEffects {
   /** The entry points that wait for another effect than their transaction, such as an upload. */
   readonly #withOtherWork = new Set<Site>();
 
-  constructor(private readonly interpreter: Interpreter) {
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
     this.sources = new RecordSources(interpreter);
   }
 

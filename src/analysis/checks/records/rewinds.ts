@@ -1,18 +1,18 @@
 /* Tells whether a consumer may have gone back to its committed offsets after an error. */
-import { has, newStatus, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { stops } from '../../domain/stopping-methods.js';
-import { shapeOf } from '../../domain/values.js';
-import { isSubset } from '../../domain/variants.js';
-import { caughtErrors, mark } from '../../engine/errors/error-flow.js';
-import { isInBackground } from '../../engine/errors/late-exits.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { kindOf } from '../../kafka/api.js';
-import { isConsumer } from '../../kafka/consumers/polled-consumers.js';
-import type { ClientCall, Observer } from '../../kafka/events.js';
-import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import { DISCARDED } from './dead-letters.js';
+import { has, newStatus, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { stops } from '../../domain/stopping-methods.ts';
+import { shapeOf } from '../../domain/values.ts';
+import { isSubset } from '../../domain/variants.ts';
+import { caughtErrors, mark } from '../../engine/errors/error-flow.ts';
+import { isInBackground } from '../../engine/errors/late-exits.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { kindOf } from '../../kafka/api.ts';
+import { isConsumer } from '../../kafka/consumers/polled-consumers.ts';
+import type { ClientCall, Observer } from '../../kafka/events.ts';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.ts';
+import { DISCARDED } from './dead-letters.ts';
 
 /** The consumer may have been rewound since the error. */
 const REWOUND = newStatus();
@@ -45,7 +45,11 @@ export class Rewinds {
   /** For each failed operation, a call on its paths that may rewind. */
   readonly #calls = new Map<Site, Site>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   readonly observer: Observer = {
     // A new consumer starts from the committed offsets.

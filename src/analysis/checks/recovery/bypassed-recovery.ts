@@ -11,8 +11,8 @@
  *   try { return await transact(record); }
  *   catch (error) { producer = await connectProducer(); throw error; }
  */
-import { reportError, type Check } from '../check.js';
-import { suspectsOf } from './recovery-suspects.js';
+import { reportError, type Check } from '../check.ts';
+import { suspectsOf } from './recovery-suspects.ts';
 
 export const bypassedRecovery: Check = (context) => ({
   finish() {

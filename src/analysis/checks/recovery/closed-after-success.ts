@@ -9,15 +9,15 @@
  * Accepted:
  *   await transact(record).catch(() => process.exit(1));
  */
-import { profileOf } from '../../../clients/index.js';
-import { encloses, entrySiteOf, type Site } from '../../domain/sites.js';
-import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import { creationSiteOf } from '../../domain/values.js';
-import { stackOf, type Entry, type Invocation } from '../../engine/interpreter.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { about, type Check, type CheckReport } from '../check.js';
-import { producerKeyOf } from '../queries/report-sites.js';
-import { silenceReasonAt } from '../silence-reason.js';
+import { profileOf } from '../../../clients/index.ts';
+import { encloses, entrySiteOf, type Site } from '../../domain/sites.ts';
+import { STOPPING_METHODS } from '../../domain/stopping-methods.ts';
+import { creationSiteOf } from '../../domain/values.ts';
+import { stackOf, type Entry, type Invocation } from '../../engine/interpreter.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { about, type Check, type CheckReport } from '../check.ts';
+import { producerKeyOf } from '../queries/report-sites.ts';
+import { silenceReasonAt } from '../silence-reason.ts';
 
 /** Without a `finally`, the close may be the last step of a `/shutdown` route, which is called once. */
 function isInFinally({ frame, site }: Invocation): boolean {

@@ -12,16 +12,16 @@
  *     await transact(deadLetter);
  *   });
  */
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../../kafka/errors/effects.js';
-import { isOnProducer, relationOf } from '../../kafka/errors/error-relations.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
-import { isKeptInCall } from './fates/fate.js';
-import { Pools } from './pools.js';
-import type { Value } from '../../domain/values.js';
-import { callFrom, swallowingHandlerOf } from '../queries/report-sites.js';
-import type { DetailOf } from '../finding-kind.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../../kafka/errors/effects.ts';
+import { isOnProducer, relationOf } from '../../kafka/errors/error-relations.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import { isKeptInCall } from './fates/fate.ts';
+import { Pools } from './pools.ts';
+import type { Value } from '../../domain/values.ts';
+import { callFrom, swallowingHandlerOf } from '../queries/report-sites.ts';
+import type { DetailOf } from '../finding-kind.ts';
 
 /**
  * Where to report: the call that leads to the operation, in the handler or else in the loop that continued

@@ -15,20 +15,20 @@
  *     throw error;
  *   }
  */
-import { profileOf } from '../../../clients/index.js';
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { reachable } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import { creationSiteOf } from '../../domain/values.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import { lastingVariants } from '../../kafka/errors/effects.js';
-import { isOnProducer } from '../../kafka/errors/error-relations.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
-import { isOneOfSeveral } from '../queries/keyed-producers.js';
-import { producerKeyOf } from '../queries/report-sites.js';
-import type { Fate } from './fates/fate.js';
-import { defectAt, type Defect } from './fates/producer-defects.js';
+import { profileOf } from '../../../clients/index.ts';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { reachable } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import { creationSiteOf } from '../../domain/values.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import { lastingVariants } from '../../kafka/errors/effects.ts';
+import { isOnProducer } from '../../kafka/errors/error-relations.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import { isOneOfSeveral } from '../queries/keyed-producers.ts';
+import { producerKeyOf } from '../queries/report-sites.ts';
+import type { Fate } from './fates/fate.ts';
+import { defectAt, type Defect } from './fates/producer-defects.ts';
 
 /** A begin that gets no working producer, although the path has closed or replaced one after an error. */
 interface Suspect {

@@ -14,9 +14,9 @@
  * Accepted:
  *   try { await transact(record); } catch { res.sendStatus(500); process.send('restart'); }
  */
-import { overlap } from '../../domain/variants.js';
-import { unknownVariants } from '../../kafka/errors/effects.js';
-import type { CheckReport } from '../check.js';
+import { overlap } from '../../domain/variants.ts';
+import { unknownVariants } from '../../kafka/errors/effects.ts';
+import type { CheckReport } from '../check.ts';
 
 /** Turns the report of a producer's reuse into one about the handler that caught an unknown error before. */
 export function handlerReportOf(report: CheckReport): CheckReport | undefined {

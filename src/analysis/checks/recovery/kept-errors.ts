@@ -4,16 +4,16 @@
  * path with a `soleError` counts: one Kafka call has failed, which is not an abort, and nothing else has.
  * What a second failure leads to says nothing about how the first error is handled.
  */
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import { entrySiteOf } from '../../domain/sites.js';
-import { acquisitionSiteOf, type Value } from '../../domain/values.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import type { Observer } from '../../kafka/events.js';
-import { isOnProducer } from '../../kafka/errors/error-relations.js';
-import type { Fates } from './fates/fates.js';
-import { Pools } from './pools.js';
-import { soleError } from '../queries/sole-error.js';
+import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
+import { entrySiteOf } from '../../domain/sites.ts';
+import { acquisitionSiteOf, type Value } from '../../domain/values.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import type { Exit, Interpreter } from '../../engine/interpreter.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { isOnProducer } from '../../kafka/errors/error-relations.ts';
+import type { Fates } from './fates/fates.ts';
+import { Pools } from './pools.ts';
+import { soleError } from '../queries/sole-error.ts';
 
 export interface Kept {
   readonly error: ErrorRecord;
@@ -43,10 +43,12 @@ export class KeptErrors {
   /** The collection to which each error's producer was added. */
   readonly #collections = new Map<ErrorRecord, Value>();
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly fates: Fates,
-  ) {
+  private readonly interpreter: Interpreter;
+  private readonly fates: Fates;
+
+  constructor(interpreter: Interpreter, fates: Fates) {
+    this.interpreter = interpreter;
+    this.fates = fates;
     this.#pools = new Pools(interpreter);
   }
 

@@ -11,17 +11,17 @@
  * Accepted:
  *   await transact(record).catch(() => process.exit(1));
  */
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { creationSiteOf, type Value } from '../../domain/values.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Exit } from '../../engine/interpreter.js';
-import { lastingVariants } from '../../kafka/errors/effects.js';
-import { isInRunner } from '../../kafka/runner.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
-import type { DetailOf } from '../finding-kind.js';
-import { swallowingHandlerOf, producerKeyOf } from '../queries/report-sites.js';
-import { isGivenUp } from './fates/fate.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { creationSiteOf, type Value } from '../../domain/values.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
+import type { Exit } from '../../engine/interpreter.ts';
+import { lastingVariants } from '../../kafka/errors/effects.ts';
+import { isInRunner } from '../../kafka/runner.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { swallowingHandlerOf, producerKeyOf } from '../queries/report-sites.ts';
+import { isGivenUp } from './fates/fate.ts';
 
 /** An error after which the next call begins a transaction on the same producer. */
 interface Suspect {

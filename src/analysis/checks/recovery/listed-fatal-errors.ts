@@ -7,14 +7,14 @@
  * must recover, so `false` means "carry on". results/notes/heeded-statuses.ts finds callers that recover
  * anyway.
  */
-import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
-import type { ErrorOrigin } from '../../domain/errors.js';
-import { errorNamedIn } from '../../domain/named-tests.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { Fact, State } from '../../domain/state.js';
-import { isSubset, overlap, without } from '../../domain/variants.js';
-import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
-import { soleError } from '../queries/sole-error.js';
+import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.ts';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import { errorNamedIn } from '../../domain/named-tests.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { Fact, State } from '../../domain/state.ts';
+import { isSubset, overlap, without } from '../../domain/variants.ts';
+import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.ts';
+import { soleError } from '../queries/sole-error.ts';
 
 const [FATAL] = SKIPPED_RECOVERY.categories;
 

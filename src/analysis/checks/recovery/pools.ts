@@ -5,19 +5,23 @@
  *   finally { idle.push(producer); }  // a pool, since it also gets producers when nothing fails
  *   catch { broken.add(producer); }   // not a pool
  */
-import type { ErrorRecord } from '../../domain/errors.js';
-import { reachable } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { shapeOf, type Value } from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { isModelCode } from '../../project/project.js';
+import type { ErrorRecord } from '../../domain/errors.ts';
+import { reachable } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { shapeOf, type Value } from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { isModelCode } from '../../project/project.ts';
 
 export class Pools {
   /** The collections that get a client's value on a path without an error. */
   readonly #pools = new Set<Value>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   /** Notes that `value` is added to `target`, and returns the errors whose producer it holds. */
   add(state: State, value: Value, target: Value, site: Site): ErrorRecord[] {

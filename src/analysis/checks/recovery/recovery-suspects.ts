@@ -8,24 +8,24 @@
  * kept-errors.ts collects the paths that keep the producer, and fates/recoveries.ts those that recover.
  * skipped-recovery.ts, bypassed-recovery.ts and unrecovered-operation.ts each compare the two in one way.
  */
-import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
-import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isSubset, overlap, without, type VariantTable } from '../../domain/variants.js';
-import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
-import { ALL_VARIANTS, certainOrigins, reportError, type CheckContext } from '../check.js';
-import type { SilenceReason } from '../silence-reason.js';
-import type { Fates } from './fates/fates.js';
-import { isUnrecovered } from './fates/fate.js';
-import { Recoveries, type Recovered, type Recovery } from './fates/recoveries.js';
-import { StoredTests } from './stored-tests.js';
-import { BypassedHandlers } from './fates/bypassed-handlers.js';
-import { KeptErrors, type Kept } from './kept-errors.js';
-import { oncePer } from '../../../support/memoize.js';
-import type { Observer } from '../../kafka/events.js';
-import { soleError } from '../queries/sole-error.js';
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.ts';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { isSubset, overlap, without, type VariantTable } from '../../domain/variants.ts';
+import { shapelessVariants, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.ts';
+import { ALL_VARIANTS, certainOrigins, reportError, type CheckContext } from '../check.ts';
+import type { SilenceReason } from '../silence-reason.ts';
+import type { Fates } from './fates/fates.ts';
+import { isUnrecovered } from './fates/fate.ts';
+import { Recoveries, type Recovered, type Recovery } from './fates/recoveries.ts';
+import { StoredTests } from './stored-tests.ts';
+import { BypassedHandlers } from './fates/bypassed-handlers.ts';
+import { KeptErrors, type Kept } from './kept-errors.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { soleError } from '../queries/sole-error.ts';
 
 /** The doubts to ignore when asking which errors take a path: all but an undecided test of the error. */
 const TESTS_OF_STATE = ~DoubtReason.ErrorTest;
@@ -157,7 +157,10 @@ class Suspects {
   readonly #keptErrors: KeptErrors;
   #all: readonly Suspect[] | undefined;
 
-  constructor(private readonly context: CheckContext) {
+  private readonly context: CheckContext;
+
+  constructor(context: CheckContext) {
+    this.context = context;
     this.recoveries = new Recoveries(context.interpreter);
     this.#keptErrors = new KeptErrors(context.interpreter, context.fates);
     this.bypasses = new BypassedHandlers(context.interpreter);

@@ -15,18 +15,18 @@
  *   try { await transact(record); }
  *   catch (error) { producer = await connectProducer(); throw error; }
  */
-import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
-import { has, Status, type Choice, type ErrorOrigin } from '../../domain/errors.js';
-import { encloses, isWithin, type Site } from '../../domain/sites.js';
-import { union } from '../../domain/values.js';
-import { isSubset, overlap, without } from '../../domain/variants.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { variantsOfMistake } from '../../kafka/errors/effects.js';
-import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import { divergence, functionAround } from '../queries/report-sites.js';
-import type { Recovery } from './fates/recoveries.js';
-import { oncePer } from '../../../support/memoize.js';
-import { recoveriesOf, suspectsOf, type Suspect } from './recovery-suspects.js';
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.ts';
+import { has, Status, type Choice, type ErrorOrigin } from '../../domain/errors.ts';
+import { encloses, isWithin, type Site } from '../../domain/sites.ts';
+import { union } from '../../domain/values.ts';
+import { isSubset, overlap, without } from '../../domain/variants.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { variantsOfMistake } from '../../kafka/errors/effects.ts';
+import { certainOrigins, reportError, type Check, type CheckContext } from '../check.ts';
+import { divergence, functionAround } from '../queries/report-sites.ts';
+import type { Recovery } from './fates/recoveries.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import { recoveriesOf, suspectsOf, type Suspect } from './recovery-suspects.ts';
 
 /** A path on which an unknown error keeps its producer, and a recovery that only the listed errors reach. */
 interface Skip extends Suspect {

@@ -5,10 +5,10 @@
  *   catch (error) { isBroken = error.type === 'INVALID_PRODUCER_EPOCH'; throw error; }
  *   finally { await (isBroken ? pool.destroy(lease) : pool.release(lease)); }
  */
-import type { Choice } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Term } from '../../domain/values.js';
+import type { Choice } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Term } from '../../domain/values.ts';
 
 type TestSite = Pick<Choice, 'site' | 'handler'>;
 

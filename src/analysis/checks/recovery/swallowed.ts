@@ -11,32 +11,32 @@
  * Accepted:
  *   try { await transact(record); } catch (error) { console.error(error); throw error; }
  */
-import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
-import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status, STORED, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { contentsOf } from '../../domain/heap.js';
-import { encloses, isWithin, entrySiteOf } from '../../domain/sites.js';
-import type { Session } from '../../domain/sessions.js';
-import type { State } from '../../domain/state.js';
-import { creationSiteOf } from '../../domain/values.js';
-import { overlap } from '../../domain/variants.js';
-import { errorsIn } from '../../engine/errors/error-flow.js';
-import type { Exit, Frame } from '../../engine/interpreter.js';
-import type { Location } from '../../ir/instructions.js';
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.ts';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { has, Status, STORED, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { contentsOf } from '../../domain/heap.ts';
+import { encloses, isWithin, entrySiteOf } from '../../domain/sites.ts';
+import type { Session } from '../../domain/sessions.ts';
+import type { State } from '../../domain/state.ts';
+import { creationSiteOf } from '../../domain/values.ts';
+import { overlap } from '../../domain/variants.ts';
+import { errorsIn } from '../../engine/errors/error-flow.ts';
+import type { Exit, Frame } from '../../engine/interpreter.ts';
+import type { Location } from '../../ir/instructions.ts';
 import {
   lastingVariants,
   unabortableVariants,
   unknownVariants,
   variantsOfMistake,
-} from '../../kafka/errors/effects.js';
-import { hasLeftRecordsBehind } from '../../kafka/records/record-changes.js';
-import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import type { DetailOf } from '../finding-kind.js';
-import { ListedFatalErrors } from './listed-fatal-errors.js';
-import { divergence, userSite } from '../queries/report-sites.js';
-import { isGuarded } from '../queries/sole-error.js';
-import { isKeptInCall, isUnrecovered, type Fate } from './fates/fate.js';
+} from '../../kafka/errors/effects.ts';
+import { hasLeftRecordsBehind } from '../../kafka/records/record-changes.ts';
+import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.ts';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { ListedFatalErrors } from './listed-fatal-errors.ts';
+import { divergence, userSite } from '../queries/report-sites.ts';
+import { isGuarded } from '../queries/sole-error.ts';
+import { isKeptInCall, isUnrecovered, type Fate } from './fates/fate.ts';
 
 /** An error that a path has caught and not passed on. Other paths may still show a recovery. */
 interface CaughtError {

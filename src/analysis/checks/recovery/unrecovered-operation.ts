@@ -13,12 +13,12 @@
  *   try { await tx.send(record); await tx.commit(); }
  *   catch (error) { producer = await connectProducer(); throw error; }
  */
-import { has, Status } from '../../domain/errors.js';
-import { reportError, type Check, type CheckContext } from '../check.js';
-import { callFrom, divergence } from '../queries/report-sites.js';
-import { isInTransaction, type Owner } from './fates/recoveries.js';
-import { isClosed, recoveriesOf, suspectsOf, type Suspect } from './recovery-suspects.js';
-import { skipsOf } from './skipped-recovery.js';
+import { has, Status } from '../../domain/errors.ts';
+import { reportError, type Check, type CheckContext } from '../check.ts';
+import { callFrom, divergence } from '../queries/report-sites.ts';
+import { isInTransaction, type Owner } from './fates/recoveries.ts';
+import { isClosed, recoveriesOf, suspectsOf, type Suspect } from './recovery-suspects.ts';
+import { skipsOf } from './skipped-recovery.ts';
 
 /** Whether the owner's recovery shows that the suspect needs one too. */
 function isReplacedOnlyAfterOthers(suspect: Suspect, owner: Owner): boolean {

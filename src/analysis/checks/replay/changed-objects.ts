@@ -3,21 +3,21 @@
  *
  *   try { await publish(job); } catch { job.status = 'failed'; await publish(job); }
  */
-import { reachableFrom } from '../../../support/work-list.js';
-import type { ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { hasWrites } from '../../engine/calls/skipped-effects.js';
-import type { Location } from '../../ir/instructions.js';
-import type { Observer } from '../../kafka/events.js';
-import { contentsOf, type HeapObject } from '../../domain/heap.js';
-import { looksLikeFixedField } from '../../name-guesses/records.js';
-import { structuralValueOf, isClientOrFunction } from '../../domain/reachability.js';
-import type { Heap, State } from '../../domain/state.js';
-import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../domain/values.js';
-import { recomputationsOf } from '../../engine/calls/repeated-computations.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { DELIVERY_FIELDS } from '../../kafka/records/records.js';
-import { callInputsOf } from './unknown-results.js';
+import { reachableFrom } from '../../../support/work-list.ts';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { hasWrites } from '../../engine/calls/skipped-effects.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { contentsOf, type HeapObject } from '../../domain/heap.ts';
+import { looksLikeFixedField } from '../../name-guesses/records.ts';
+import { structuralValueOf, isClientOrFunction } from '../../domain/reachability.ts';
+import type { Heap, State } from '../../domain/state.ts';
+import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../domain/values.ts';
+import { recomputationsOf } from '../../engine/calls/repeated-computations.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { DELIVERY_FIELDS } from '../../kafka/records/records.ts';
+import { callInputsOf } from './unknown-results.ts';
 
 /** The objects that values hold or serialise as a whole: `job` in `encode(job)`, but not in `job.id`. */
 export const wholeObjectsIn = (interpreter: Interpreter, values: Iterable<Value>): Set<Value> =>
@@ -93,7 +93,11 @@ export class UnknownChanges {
   /** The first arguments of calls. `set(job, 'status', 'failed')` cannot be told from `audit(job)`. */
   readonly #possiblyChanged = new Map<Site, Set<Value>>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   #add(changes: Map<Site, Set<Value>>, { errors }: State, objects: readonly Value[]): void {
     for (const { site } of errors.flatMap(({ origins }) => origins)) {

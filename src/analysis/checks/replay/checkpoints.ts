@@ -6,18 +6,18 @@
  *     try { const done = await readCheckpoint(); return await writeFrom(done); } catch { await renew(); }
  *   }
  */
-import { has, newStatus, wasInvalidated, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Term, Value } from '../../domain/values.js';
-import { functionsIn, mayReach, sourceValueOf } from '../../engine/calls/reached-code.js';
-import { caughtErrors, errorsWhere, mark } from '../../engine/errors/error-flow.js';
-import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import { calleeNameOf } from '../../ir/uses.js';
-import type { ClientCall, OperationEvent } from '../../kafka/events.js';
-import { isInvalidated } from '../../kafka/records/record-changes.js';
-import { looksLikeReadOfCommittedOffsets } from '../../name-guesses/kafka.js';
-import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
+import { has, newStatus, wasInvalidated, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Term, Value } from '../../domain/values.ts';
+import { functionsIn, mayReach, sourceValueOf } from '../../engine/calls/reached-code.ts';
+import { caughtErrors, errorsWhere, mark } from '../../engine/errors/error-flow.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { calleeNameOf } from '../../ir/uses.ts';
+import type { ClientCall, OperationEvent } from '../../kafka/events.ts';
+import { isInvalidated } from '../../kafka/records/record-changes.ts';
+import { looksLikeReadOfCommittedOffsets } from '../../name-guesses/kafka.ts';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.ts';
 
 /** The path has read committed offsets since the error. */
 const READ_AGAIN = newStatus();
@@ -31,7 +31,11 @@ export class Checkpoints {
   /** For each failed call, a read that follows it. */
   readonly #reads = new Map<Site, Site>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   noteOperation({ operation, session }: OperationEvent): void {
     if (operation === 'sendOffsets') this.#withOffsets.add(session.begin);

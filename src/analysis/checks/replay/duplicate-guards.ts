@@ -8,15 +8,15 @@
  * `wasPublished(order.id)` is a guard, because the second send is built from `order` too. `isOnline()` would
  * not be one. The conditions and the sends are recorded while the paths run, and matched afterwards.
  */
-import { wasInvalidated, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { looksLikeDeliveryTest } from '../../name-guesses/records.js';
-import type { Site } from '../../domain/sites.js';
-import type { Fact } from '../../domain/state.js';
-import { nameIn, partsOf, freshTermsOf, type Term, type Value } from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import type { Observer, OperationEvent } from '../../kafka/events.js';
-import { sourcesOf } from './record-sources.js';
-import { calleePathOf, isEncoded, callInputsOf } from './unknown-results.js';
+import { wasInvalidated, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { looksLikeDeliveryTest } from '../../name-guesses/records.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Fact } from '../../domain/state.ts';
+import { nameIn, partsOf, freshTermsOf, type Term, type Value } from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import type { Observer, OperationEvent } from '../../kafka/events.ts';
+import { sourcesOf } from './record-sources.ts';
+import { calleePathOf, isEncoded, callInputsOf } from './unknown-results.ts';
 
 /** Whether a result comes from an awaited `new Promise`, which unlike an unknown promise is a heap object. */
 const awaitsNewPromise = (interpreter: Interpreter, result: Term): boolean =>
@@ -78,11 +78,14 @@ export class DuplicateGuards {
   /** For each repeated send, the conditions that hold on all paths to it. */
   readonly #factsAt = new Map<Site, readonly Fact[]>();
 
+  private readonly interpreter: Interpreter;
+  private readonly isOnSuccessPath: (condition: Site) => boolean;
+
   /** @param isOnSuccessPath - Whether a condition is also evaluated when nothing has failed. */
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly isOnSuccessPath: (condition: Site) => boolean,
-  ) {}
+  constructor(interpreter: Interpreter, isOnSuccessPath: (condition: Site) => boolean) {
+    this.interpreter = interpreter;
+    this.isOnSuccessPath = isOnSuccessPath;
+  }
 
   /** Records the queries that follow a failed commit. */
   readonly tookSide: NonNullable<Observer['tookSide']> = ({ errors, facts }, test, _side, _code, site) => {

@@ -7,20 +7,20 @@
  *
  * The sources of a record are all the values from which it is computed: here `order`, or the query's result.
  */
-import { reachableFrom } from '../../../support/work-list.js';
-import { wasInvalidated, type ErrorRecord } from '../../domain/errors.js';
-import { contentsOf } from '../../domain/heap.js';
-import { looksLikeStamp } from '../../name-guesses/records.js';
-import type { Heap } from '../../domain/state.js';
-import { Flag, hasFlag, nameIn, ownersOf, partsOf, type Term, type Value } from '../../domain/values.js';
-import { recomputationsOf } from '../../engine/calls/repeated-computations.js';
-import { stackOf, type Frame } from '../../engine/interpreter.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { bodyOf } from '../../kafka/records/records.js';
-import { isModelCode } from '../../project/project.js';
-import { wholeObjectsIn } from './changed-objects.js';
-import type { Inputs } from './same-inputs.js';
-import { calleePathOf, isEncoded, isFetched, isFetchedByEncoder, callInputsOf } from './unknown-results.js';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { wasInvalidated, type ErrorRecord } from '../../domain/errors.ts';
+import { contentsOf } from '../../domain/heap.ts';
+import { looksLikeStamp } from '../../name-guesses/records.ts';
+import type { Heap } from '../../domain/state.ts';
+import { Flag, hasFlag, nameIn, ownersOf, partsOf, type Term, type Value } from '../../domain/values.ts';
+import { recomputationsOf } from '../../engine/calls/repeated-computations.ts';
+import { stackOf, type Frame } from '../../engine/interpreter.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { bodyOf } from '../../kafka/records/records.ts';
+import { isModelCode } from '../../project/project.ts';
+import { wholeObjectsIn } from './changed-objects.ts';
+import type { Inputs } from './same-inputs.ts';
+import { calleePathOf, isEncoded, isFetched, isFetchedByEncoder, callInputsOf } from './unknown-results.ts';
 
 /** What a value is computed from, itself included. The search stops at `inputs` and at shared objects. */
 export function sourcesOf(

@@ -15,18 +15,18 @@
  * Accepted:
  *   try { await transactWithOffsets({ message }); } catch { process.exit(1); }
  */
-import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { creationSiteOf } from '../../domain/values.js';
-import type { Entry } from '../../engine/interpreter.js';
-import { isRedelivering } from '../../kafka/consumers/consumers.js';
-import { consumerWithoutRetries } from '../../kafka/consumers/crashes.js';
-import { retriableVariants } from '../../kafka/errors/effects.js';
-import { isInRunner } from '../../kafka/runner.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
-import { silenceReasonAt } from '../silence-reason.js';
-import { useOfClientMember } from '../queries/client-members.js';
-import type { Fate } from '../recovery/fates/fate.js';
+import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { creationSiteOf } from '../../domain/values.ts';
+import type { Entry } from '../../engine/interpreter.ts';
+import { isRedelivering } from '../../kafka/consumers/consumers.ts';
+import { consumerWithoutRetries } from '../../kafka/consumers/crashes.ts';
+import { retriableVariants } from '../../kafka/errors/effects.ts';
+import { isInRunner } from '../../kafka/runner.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import { silenceReasonAt } from '../silence-reason.ts';
+import { useOfClientMember } from '../queries/client-members.ts';
+import type { Fate } from '../recovery/fates/fate.ts';
 
 /**
  * The methods and the class with which code reads the committed offsets, moves the consumer, or marks an

@@ -7,28 +7,28 @@
  * That call must have unchanged inputs, make its records from them, and be due to the failure. It then does
  * not matter how the publisher encodes, groups, validates or locks.
  */
-import { nestingOf, DoubtReason, type Doubt } from '../../domain/doubts.js';
-import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
-import { structuralValueOf } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import type { Heap } from '../../domain/state.js';
-import { nameIn, partsOf, constantTextOf, type Value } from '../../domain/values.js';
-import { stackOf, type Frame, type Interpreter } from '../../engine/interpreter.js';
-import type { Location } from '../../ir/instructions.js';
-import type { Observer, OperationEvent } from '../../kafka/events.js';
-import { isPeriodicSend, isPeriodicCall } from '../../kafka/records/periodic-sends.js';
-import { compareTransactions } from '../../kafka/records/record-comparison.js';
-import { isInvalidated } from '../../kafka/records/record-changes.js';
-import { stringsSentBy } from '../../kafka/records/records.js';
-import { hasSameTopics } from '../../kafka/records/topics.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
-import { isModelCode } from '../../project/project.js';
-import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import { hasChanged, hasNewSharedValue, UnknownChanges, wholeObjectsIn } from './changed-objects.js';
-import { Checkpoints } from './checkpoints.js';
-import { DuplicateGuards, repeatedSendOf } from './duplicate-guards.js';
-import { isElement, isFetchedAgain, isMadeFrom, sourcesOf, valuesReadSince } from './record-sources.js';
-import { unchangedInputsOf } from './same-inputs.js';
+import { nestingOf, DoubtReason, type Doubt } from '../../domain/doubts.ts';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Heap } from '../../domain/state.ts';
+import { nameIn, partsOf, constantTextOf, type Value } from '../../domain/values.ts';
+import { stackOf, type Frame, type Interpreter } from '../../engine/interpreter.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { Observer, OperationEvent } from '../../kafka/events.ts';
+import { isPeriodicSend, isPeriodicCall } from '../../kafka/records/periodic-sends.ts';
+import { compareTransactions } from '../../kafka/records/record-comparison.ts';
+import { isInvalidated } from '../../kafka/records/record-changes.ts';
+import { stringsSentBy } from '../../kafka/records/records.ts';
+import { hasSameTopics } from '../../kafka/records/topics.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
+import { isModelCode } from '../../project/project.ts';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.ts';
+import { hasChanged, hasNewSharedValue, UnknownChanges, wholeObjectsIn } from './changed-objects.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { DuplicateGuards, repeatedSendOf } from './duplicate-guards.ts';
+import { isElement, isFetchedAgain, isMadeFrom, sourcesOf, valuesReadSince } from './record-sources.ts';
+import { unchangedInputsOf } from './same-inputs.ts';
 
 /** A send that repeats the work of a commit. */
 export interface Repetition {

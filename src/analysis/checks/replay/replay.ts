@@ -13,15 +13,15 @@
  *   try { await tx.send(record); } catch { producer = await connectProducer(); return transact(record); }
  *   await tx.commit();
  */
-import { profileOf, type ClientId } from '../../../clients/index.js';
-import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import { inDoubtVariants } from '../../kafka/errors/effects.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { isOnProducer } from '../../kafka/errors/error-relations.js';
-import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import { repetitionOf } from '../queries/report-sites.js';
-import { Repetitions } from './repetitions.js';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
+import { inDoubtVariants } from '../../kafka/errors/effects.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { isOnProducer } from '../../kafka/errors/error-relations.ts';
+import { ALL_VARIANTS, certainOrigins, reportError, type Check, type CheckContext } from '../check.ts';
+import { repetitionOf } from '../queries/report-sites.ts';
+import { Repetitions } from './repetitions.ts';
 
 /** Makes `certainOrigins` ignore every doubt, because `Repetitions` decides which ones matter. */
 const ALL_DOUBTS = Object.values(DoubtReason).reduce<number>((all, reason) => all | reason, 0);

@@ -1,13 +1,13 @@
 /* Compares the arguments, captured values and receivers of two calls, each in the heap of its time. */
-import type { ErrorRecord } from '../../domain/errors.js';
-import { contentsOf, type HeapObject } from '../../domain/heap.js';
-import { capturedCells, isClientOrFunction } from '../../domain/reachability.js';
-import { Flag, hasFlag, nameIn, untyped, type Closure, type Term, type Value } from '../../domain/values.js';
-import { codeOf } from '../../engine/calls/repeated-computations.js';
-import type { Frame, Interpreter } from '../../engine/interpreter.js';
-import { isInvalidated } from '../../kafka/records/record-changes.js';
-import { DELIVERY_FIELDS } from '../../kafka/records/records.js';
-import { isModelCode } from '../../project/project.js';
+import type { ErrorRecord } from '../../domain/errors.ts';
+import { contentsOf, type HeapObject } from '../../domain/heap.ts';
+import { capturedCells, isClientOrFunction } from '../../domain/reachability.ts';
+import { Flag, hasFlag, nameIn, untyped, type Closure, type Term, type Value } from '../../domain/values.ts';
+import { codeOf } from '../../engine/calls/repeated-computations.ts';
+import type { Frame, Interpreter } from '../../engine/interpreter.ts';
+import { isInvalidated } from '../../kafka/records/record-changes.ts';
+import { DELIVERY_FIELDS } from '../../kafka/records/records.ts';
+import { isModelCode } from '../../project/project.ts';
 
 export interface Inputs {
   /** The unknown values and the objects that both calls get. */
@@ -61,12 +61,17 @@ class Comparison implements Inputs {
   readonly counters = new Set<Value>();
   readonly #visited = new Set<string>();
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly first: Frame,
-    private readonly second: Frame,
-    private readonly error: ErrorRecord,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly first: Frame;
+  private readonly second: Frame;
+  private readonly error: ErrorRecord;
+
+  constructor(interpreter: Interpreter, first: Frame, second: Frame, error: ErrorRecord) {
+    this.interpreter = interpreter;
+    this.first = first;
+    this.second = second;
+    this.error = error;
+  }
 
   areSameLists(a: readonly Value[], b: readonly Value[]): boolean {
     return a.length === b.length && a.every((value, index) => this.#areSame(value, b[index]));

@@ -1,16 +1,16 @@
 /* What is known of the unknown call that has given a value, such as `await registry.encode(id, order)`. */
-import { COMPUTING_BUILT_INS } from '../../../support/built-ins.js';
-import { looksLikeEncoding, looksLikeFetching, looksLikeStamp } from '../../name-guesses/records.js';
-import { ownersOf, untyped, type Value } from '../../domain/values.js';
+import { COMPUTING_BUILT_INS } from '../../../support/built-ins.ts';
+import { looksLikeEncoding, looksLikeFetching, looksLikeStamp } from '../../name-guesses/records.ts';
+import { ownersOf, untyped, type Value } from '../../domain/values.ts';
 import {
   functionsIn,
   functionsNamed,
   mayReach,
   irNodesIn,
   sourceValueOf,
-} from '../../engine/calls/reached-code.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { constantKeyOf, type Node } from '../../project/references.js';
+} from '../../engine/calls/reached-code.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { constantKeyOf, type Node } from '../../project/references.ts';
 
 /** The callee, followed by the arguments. Empty if the value is not the result of a call. */
 function callOf(interpreter: Interpreter, value: Value): readonly Value[] {

@@ -3,12 +3,12 @@
  *
  *   catch { for (const page of pagesOf(messages)) await tx.send({ topic, messages: page }); }
  */
-import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Term } from '../../domain/values.js';
-import type { Location } from '../../ir/instructions.js';
-import type { OperationEvent } from '../../kafka/events.js';
+import type { ErrorRecord, ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Term } from '../../domain/values.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
 
 export class FurtherSends {
   /** What each call sends while nothing has failed. */

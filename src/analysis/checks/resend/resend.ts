@@ -10,8 +10,8 @@
  * Accepted:
  *   await tx.send(record).catch(() => process.exit(1));
  */
-import { RESEND } from '../../../taxonomy/index.js';
-import { DoubtReason } from '../../domain/doubts.js';
+import { RESEND } from '../../../taxonomy/index.ts';
+import { DoubtReason } from '../../domain/doubts.ts';
 import {
   has,
   newStatus,
@@ -19,22 +19,22 @@ import {
   variantsOf,
   type ErrorRecord,
   type ErrorOrigin,
-} from '../../domain/errors.js';
-import { looksLikeRestart } from '../../name-guesses/recovery.js';
-import type { Site } from '../../domain/sites.js';
-import { Flag, hasFlag, PROGRESS } from '../../domain/values.js';
-import { overlap, type VariantTable } from '../../domain/variants.js';
-import { errorsWhere, mark } from '../../engine/errors/error-flow.js';
-import { retriableStateVariants, retriableVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { compareInTransaction, repeatsRaceLoser } from '../../kafka/records/record-comparison.js';
-import { hasAdvanced } from '../../kafka/records/record-changes.js';
-import { isNextIteration, relationOf } from '../../kafka/errors/error-relations.js';
-import { about, certainOrAssumedOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import type { DetailOf } from '../finding-kind.js';
-import type { SilenceReason } from '../silence-reason.js';
-import { FurtherSends } from './further-sends.js';
-import { divergence, outsideHelper, repetitionOf } from '../queries/report-sites.js';
+} from '../../domain/errors.ts';
+import { looksLikeRestart } from '../../name-guesses/recovery.ts';
+import type { Site } from '../../domain/sites.ts';
+import { Flag, hasFlag, PROGRESS } from '../../domain/values.ts';
+import { overlap, type VariantTable } from '../../domain/variants.ts';
+import { errorsWhere, mark } from '../../engine/errors/error-flow.ts';
+import { retriableStateVariants, retriableVariants, variantsOfMistake } from '../../kafka/errors/effects.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { compareInTransaction, repeatsRaceLoser } from '../../kafka/records/record-comparison.ts';
+import { hasAdvanced } from '../../kafka/records/record-changes.ts';
+import { isNextIteration, relationOf } from '../../kafka/errors/error-relations.ts';
+import { about, certainOrAssumedOrigins, reportError, type Check, type CheckContext } from '../check.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import type { SilenceReason } from '../silence-reason.ts';
+import { FurtherSends } from './further-sends.ts';
+import { divergence, outsideHelper, repetitionOf } from '../queries/report-sites.ts';
 
 /**
  * An error status: the retry after a failed flush, sendOffsets or commit has tested a counter, flag or

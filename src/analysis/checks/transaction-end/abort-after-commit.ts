@@ -10,14 +10,14 @@
  *   try { await tx.send(record); await tx.commit(); }
  *   catch (error) { await tx.abort().catch(() => process.exit(1)); throw error; }
  */
-import type { ErrorRecord } from '../../domain/errors.js';
-import { inDoubtVariants } from '../../kafka/errors/effects.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
-import { certainOrigins, type Check } from '../check.js';
-import { silenceReasonAt } from '../silence-reason.js';
-import { CleanUpAborts } from '../queries/clean-up-aborts.js';
-import { callFrom } from '../queries/report-sites.js';
-import { hasOnlyHarmlessRefusals } from './harmless-refusals.js';
+import type { ErrorRecord } from '../../domain/errors.ts';
+import { inDoubtVariants } from '../../kafka/errors/effects.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
+import { certainOrigins, type Check } from '../check.ts';
+import { silenceReasonAt } from '../silence-reason.ts';
+import { CleanUpAborts } from '../queries/clean-up-aborts.ts';
+import { callFrom } from '../queries/report-sites.ts';
+import { hasOnlyHarmlessRefusals } from './harmless-refusals.ts';
 
 /** Whether the application has thrown an error after a commit succeeded. */
 const isAfterCommit = ({ origins }: ErrorRecord): boolean => origins.some(({ commit }) => commit);

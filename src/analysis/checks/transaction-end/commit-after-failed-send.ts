@@ -15,15 +15,15 @@
  *   await tx.send(record).catch(() => process.exit(1));
  *   await tx.commit();
  */
-import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
-import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import { PossibleResends } from './possible-resends.js';
-import { RefusedRecords } from './refused-records.js';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
+import { certainOrigins, reportError, type Check, type CheckContext } from '../check.ts';
+import { PossibleResends } from './possible-resends.ts';
+import { RefusedRecords } from './refused-records.ts';
 
 /** The errors of a send whose record has left the local queue. */
 const sentVariants = (table: VariantTable): bigint => without(table.raised, table.beforeSend);

@@ -9,16 +9,16 @@
  * Accepted:
  *   await transact(record).catch(() => process.exit(1));
  */
-import { profileOf } from '../../../clients/index.js';
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { maskOf, type VariantTable } from '../../domain/variants.js';
-import { defunctVariants } from '../../kafka/errors/effects.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { canRetryBegin, isOnProducer, relationOf } from '../../kafka/errors/error-relations.js';
-import { certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import { repetitionOf } from '../queries/report-sites.js';
-import { isKeptInCall } from '../recovery/fates/fate.js';
+import { profileOf } from '../../../clients/index.ts';
+import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { maskOf, type VariantTable } from '../../domain/variants.ts';
+import { defunctVariants } from '../../kafka/errors/effects.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { canRetryBegin, isOnProducer, relationOf } from '../../kafka/errors/error-relations.ts';
+import { certainOrigins, reportError, type Check, type CheckContext } from '../check.ts';
+import { repetitionOf } from '../queries/report-sites.ts';
+import { isKeptInCall } from '../recovery/fates/fate.ts';
 
 /** The errors after which the same producer refuses a second attempt. */
 function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {

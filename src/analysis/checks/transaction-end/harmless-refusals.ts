@@ -5,18 +5,18 @@
  *   try { await tx.send(record); await tx.commit(); }
  *   catch (error) { await tx.abort().catch(() => process.exit(1)); throw error; }
  */
-import { profileOf } from '../../../clients/index.js';
-import { variantsOf, type ErrorOrigin, type ErrorRecord, type Reaction } from '../../domain/errors.js';
-import { isWithin } from '../../domain/sites.js';
-import { fieldNameOf } from '../../domain/values.js';
-import { overlap } from '../../domain/variants.js';
-import { timeoutVariants } from '../../kafka/errors/effects.js';
-import { looksLikeRowRelease } from '../../name-guesses/records.js';
-import type { CheckContext } from '../check.js';
-import { surfacedAtExit } from '../queries/exits.js';
-import { isBefore } from '../queries/report-sites.js';
-import { isGuarded } from '../queries/sole-error.js';
-import type { Refusal } from '../recovery/fates/refused-aborts.js';
+import { profileOf } from '../../../clients/index.ts';
+import { variantsOf, type ErrorOrigin, type ErrorRecord, type Reaction } from '../../domain/errors.ts';
+import { isWithin } from '../../domain/sites.ts';
+import { fieldNameOf } from '../../domain/values.ts';
+import { overlap } from '../../domain/variants.ts';
+import { timeoutVariants } from '../../kafka/errors/effects.ts';
+import { looksLikeRowRelease } from '../../name-guesses/records.ts';
+import type { CheckContext } from '../check.ts';
+import { surfacedAtExit } from '../queries/exits.ts';
+import { isBefore } from '../queries/report-sites.ts';
+import { isGuarded } from '../queries/sole-error.ts';
+import type { Refusal } from '../recovery/fates/refused-aborts.ts';
 
 /**
  * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the

@@ -17,20 +17,20 @@
  *     error.code === ABORTABLE ? producer.abort() : process.exit(1),
  *   );
  */
-import { SKIPPED_RECOVERY } from '../../../taxonomy/index.js';
-import { has, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import type { Session } from '../../domain/sessions.js';
-import { entrySiteOf } from '../../domain/sites.js';
-import { overlap, without } from '../../domain/variants.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Exit } from '../../engine/interpreter.js';
-import { inDoubtVariants, variantsOfMistake } from '../../kafka/errors/effects.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
-import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import { outliving } from '../queries/exits.js';
-import { isUnrecovered } from '../recovery/fates/fate.js';
-import { unendedSession } from './unended-transactions.js';
+import { SKIPPED_RECOVERY } from '../../../taxonomy/index.ts';
+import { has, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import type { Session } from '../../domain/sessions.ts';
+import { entrySiteOf } from '../../domain/sites.ts';
+import { overlap, without } from '../../domain/variants.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
+import type { Exit } from '../../engine/interpreter.ts';
+import { inDoubtVariants, variantsOfMistake } from '../../kafka/errors/effects.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.ts';
+import { outliving } from '../queries/exits.ts';
+import { isUnrecovered } from '../recovery/fates/fate.ts';
+import { unendedSession } from './unended-transactions.ts';
 
 /** Identifies an entry point together with the value that it returns. */
 const resultKeyOf = ({ site, value }: Exit): string => `${entrySiteOf(site).id} ${value.id}`;

@@ -12,15 +12,15 @@
  *   try { await transact(record); } catch (error) { producer = await connectProducer(); throw error; }
  *   await markSent(record);
  */
-import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import { encloses, isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Exit, Interpreter } from '../../engine/interpreter.js';
-import { instructionsOf, isUnused } from '../../ir/uses.js';
-import { certainOrigins, reportError, type Check } from '../check.js';
-import { soleError } from '../queries/sole-error.js';
-import { receiptOfExit } from '../records/receipts.js';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import { encloses, isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Exit, Interpreter } from '../../engine/interpreter.ts';
+import { instructionsOf, isUnused } from '../../ir/uses.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import { soleError } from '../queries/sole-error.ts';
+import { receiptOfExit } from '../records/receipts.ts';
 
 /** A call or an exit after a failure. It may turn out to be a receipt. */
 interface Suspect {

@@ -12,22 +12,22 @@
  *   const tx = await producer.transaction();
  *   await tx.commit();
  */
-import type { Operation } from '../../../taxonomy/index.js';
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import { reachable } from '../../domain/reachability.js';
-import type { Session } from '../../domain/sessions.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { creationSiteOf, isInferredCreation, type Value } from '../../domain/values.js';
-import { maskOf, without } from '../../domain/variants.js';
-import type { Exit } from '../../engine/interpreter.js';
-import { about, ALL_VARIANTS, certainOrigins, type Check, type CheckReport } from '../check.js';
-import type { SilenceReason } from '../silence-reason.js';
-import { isExportedOrReturned, outliving } from '../queries/exits.js';
-import { Transactions } from '../queries/report-sites.js';
-import type { DetailOf } from '../finding-kind.js';
-import { isUnrecovered } from '../recovery/fates/fate.js';
-import { OwnedTransactions } from './owned-transactions.js';
+import type { Operation } from '../../../taxonomy/index.ts';
+import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
+import { reachable } from '../../domain/reachability.ts';
+import type { Session } from '../../domain/sessions.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { creationSiteOf, isInferredCreation, type Value } from '../../domain/values.ts';
+import { maskOf, without } from '../../domain/variants.ts';
+import type { Exit } from '../../engine/interpreter.ts';
+import { about, ALL_VARIANTS, certainOrigins, type Check, type CheckReport } from '../check.ts';
+import type { SilenceReason } from '../silence-reason.ts';
+import { isExportedOrReturned, outliving } from '../queries/exits.ts';
+import { Transactions } from '../queries/report-sites.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { isUnrecovered } from '../recovery/fates/fate.ts';
+import { OwnedTransactions } from './owned-transactions.ts';
 
 /**
  * Whether an error leaves a transaction that must be aborted. It does not after a fatal error or a recovery,

@@ -6,15 +6,15 @@
  *   if (records.length === 0) return; // no caller expects an open transaction
  *   await producer.commitTransaction();
  */
-import { isAbortName } from '../../../clients/java-methods.js';
-import type { Site } from '../../domain/sites.js';
-import type { Fact, State } from '../../domain/state.js';
-import { isNullish, ownersOf, untyped, type Value } from '../../domain/values.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { looksLikeProducerRecovery } from '../../name-guesses/recovery.js';
-import { isBefore } from '../queries/report-sites.js';
+import { isAbortName } from '../../../clients/java-methods.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Fact, State } from '../../domain/state.ts';
+import { isNullish, ownersOf, untyped, type Value } from '../../domain/values.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
+import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { looksLikeProducerRecovery } from '../../name-guesses/recovery.ts';
+import { isBefore } from '../queries/report-sites.ts';
 
 const hasFailedSend = ({ errors }: State): boolean => errors.some(({ table }) => table?.operation === 'send');
 
@@ -32,7 +32,11 @@ export class OwnedTransactions {
   /** The tests after which a path stores its open transaction. */
   readonly #testsBeforeStore: Fact[] = [];
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   noteOperation({ operation, state, site, session: { begin }, producer }: OperationEvent): void {
     if (operation !== 'commit' && operation !== 'abort') return;

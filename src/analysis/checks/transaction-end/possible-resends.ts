@@ -5,12 +5,12 @@
  *     await tx.send({ topic, messages }).catch(() => queue.push(messages));
  *   }
  */
-import { has, Status } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { hasAdvanced } from '../../kafka/records/record-changes.js';
+import { has, Status } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { hasAdvanced } from '../../kafka/records/record-changes.ts';
 
 export class PossibleResends {
   /** The failed calls whose handlers have stored data, which may be the records. */

@@ -24,27 +24,27 @@
  *     error.code === ABORTABLE ? producer.abort() : process.exit(1),
  *   );
  */
-import { profileOf } from '../../../clients/index.js';
-import { breaksOnFailedEnd } from '../../../clients/derived-facts.js';
-import { isAccepted, type TransactionState } from '../../../taxonomy/index.js';
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
+import { profileOf } from '../../../clients/index.ts';
+import { breaksOnFailedEnd } from '../../../clients/derived-facts.ts';
+import { isAccepted, type TransactionState } from '../../../taxonomy/index.ts';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { maskOf, overlap, without, type VariantTable } from '../../domain/variants.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
 import {
   retriableVariants,
   timeoutVariants,
   unknownVariants,
   variantsLeaving,
-} from '../../kafka/errors/effects.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { isOnProducer } from '../../kafka/errors/error-relations.js';
-import { about, certainOrigins, reportError, type Check, type CheckContext } from '../check.js';
-import type { SilenceReason } from '../silence-reason.js';
-import { isKeptInCall, type Fate } from '../recovery/fates/fate.js';
-import { producerKeyOf, repetitionOf } from '../queries/report-sites.js';
-import { unendedSession } from './unended-transactions.js';
-import { isEndUncertain } from '../usage/invalid-order.js';
+} from '../../kafka/errors/effects.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { isOnProducer } from '../../kafka/errors/error-relations.ts';
+import { about, certainOrigins, reportError, type Check, type CheckContext } from '../check.ts';
+import type { SilenceReason } from '../silence-reason.ts';
+import { isKeptInCall, type Fate } from '../recovery/fates/fate.ts';
+import { producerKeyOf, repetitionOf } from '../queries/report-sites.ts';
+import { unendedSession } from './unended-transactions.ts';
+import { isEndUncertain } from '../usage/invalid-order.ts';
 
 /** An operation that follows a failed one on the same producer. */
 interface LaterCall {

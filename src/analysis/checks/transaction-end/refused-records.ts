@@ -1,13 +1,13 @@
 /* Tells whether a record that a full local queue has refused is lost, or may be sent later. */
-import { has, Status, wasInvalidated, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import { hasFlag, nameIn, PROGRESS } from '../../domain/values.js';
-import { testsSize } from '../../engine/operators.js';
-import { instructionsOf } from '../../ir/uses.js';
-import type { Observer, OperationEvent } from '../../kafka/events.js';
-import { compareInTransaction } from '../../kafka/records/record-comparison.js';
-import { isModelCode } from '../../project/project.js';
-import { isBefore } from '../queries/report-sites.js';
+import { has, Status, wasInvalidated, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import { hasFlag, nameIn, PROGRESS } from '../../domain/values.ts';
+import { testsSize } from '../../engine/operators.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import type { Observer, OperationEvent } from '../../kafka/events.ts';
+import { compareInTransaction } from '../../kafka/records/record-comparison.ts';
+import { isModelCode } from '../../project/project.ts';
+import { isBefore } from '../queries/report-sites.ts';
 
 /** Whether a send has the next record: `rows[i]` after `i++`, unless the function also subtracts. */
 function sendsNextRecord({ payload, invocation }: OperationEvent, error: ErrorRecord): boolean {

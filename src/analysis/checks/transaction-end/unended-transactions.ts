@@ -1,8 +1,8 @@
 /* Tells whether the transaction of a failed call is still in the state in which the failure has left it. */
-import type { Operation } from '../../../taxonomy/index.js';
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import type { Phase, Session } from '../../domain/sessions.js';
-import type { State } from '../../domain/state.js';
+import type { Operation } from '../../../taxonomy/index.ts';
+import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
+import type { Phase, Session } from '../../domain/sessions.ts';
+import type { State } from '../../domain/state.ts';
 
 const PHASE_AFTER_FAILURE: Readonly<Partial<Record<Operation, Phase>>> = {
   send: 'open',

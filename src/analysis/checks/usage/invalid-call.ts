@@ -9,7 +9,7 @@
  * Accepted:
  *   await tx.commit();
  */
-import { oncePer } from '../../../support/memoize.js';
+import { oncePer } from '../../../support/memoize.ts';
 import {
   methodsOf,
   profileOf,
@@ -17,8 +17,8 @@ import {
   type ApiType,
   type ArgumentShape,
   type ClientId,
-} from '../../../clients/index.js';
-import type { State } from '../../domain/state.js';
+} from '../../../clients/index.ts';
+import type { State } from '../../domain/state.ts';
 import {
   fieldNameOf,
   isCallable,
@@ -28,16 +28,16 @@ import {
   shapeOf,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import type { Location } from '../../ir/instructions.js';
-import { kindOf } from '../../kafka/api.js';
-import { callbackOf } from '../../kafka/calls/completion.js';
-import type { ClientCall } from '../../kafka/events.js';
-import { isModelCode } from '../../project/project.js';
-import type { Operation } from '../../../taxonomy/index.js';
-import { about, type Check, type CheckReport } from '../check.js';
-import type { DetailOf } from '../finding-kind.js';
-import { useOfClientMember } from '../queries/client-members.js';
+} from '../../domain/values.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { kindOf } from '../../kafka/api.ts';
+import { callbackOf } from '../../kafka/calls/completion.ts';
+import type { ClientCall } from '../../kafka/events.ts';
+import { isModelCode } from '../../project/project.ts';
+import type { Operation } from '../../../taxonomy/index.ts';
+import { about, type Check, type CheckReport } from '../check.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { useOfClientMember } from '../queries/client-members.ts';
 
 /**
  * Whether an argument certainly does not have the shape that a method expects. An unknown value is assumed to

@@ -9,22 +9,22 @@
  * Accepted:
  *   await kafka.producer({ ...settings, transactionalId: `orders-${process.env.POD_NAME}` }).transaction();
  */
-import { isUnidentified } from '../../../clients/derived-facts.js';
-import { profileOf, profiles } from '../../../clients/index.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { differsPerProcess } from '../../engine/calls/skipped-results.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import type { Location } from '../../ir/instructions.js';
-import type { ClientCall, Creation } from '../../kafka/events.js';
-import { firstSetting, settingIn, type Setting } from '../../kafka/settings-reader.js';
-import { durationOf, LONGEST_TRANSACTION } from '../../domain/durations.js';
-import { hasTestName } from '../../project/test-files.js';
-import type { Check } from '../check.js';
-import { isExportedOrReturned } from '../queries/exits.js';
-import type { DetailOf } from '../finding-kind.js';
+import { isUnidentified } from '../../../clients/derived-facts.ts';
+import { profileOf, profiles } from '../../../clients/index.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { differsPerProcess } from '../../engine/calls/skipped-results.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { ClientCall, Creation } from '../../kafka/events.ts';
+import { firstSetting, settingIn, type Setting } from '../../kafka/settings-reader.ts';
+import { durationOf, LONGEST_TRANSACTION } from '../../domain/durations.ts';
+import { hasTestName } from '../../project/test-files.ts';
+import type { Check } from '../check.ts';
+import { isExportedOrReturned } from '../queries/exits.ts';
+import type { DetailOf } from '../finding-kind.ts';
 
 interface Problem {
   readonly detail: DetailOf<'invalid-producer'>;

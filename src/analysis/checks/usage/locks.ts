@@ -10,16 +10,16 @@
  *
  * Nothing proves that the lock works. A possible lock is enough to silence `no-concurrent-transactions`.
  */
-import { oncePer } from '../../../support/memoize.js';
+import { oncePer } from '../../../support/memoize.ts';
 import {
   looksLikeDatabaseTransaction,
   looksLikeReadOrInsert,
   looksLikeSerialDatabase,
   looksLikeWriting,
-} from '../../name-guesses/locks.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import { newMark, type State } from '../../domain/state.js';
-import type { TermOperator } from '../../domain/term-operators.js';
+} from '../../name-guesses/locks.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import { newMark, type State } from '../../domain/state.ts';
+import type { TermOperator } from '../../domain/term-operators.ts';
 import {
   fieldNameOf,
   Flag,
@@ -33,20 +33,20 @@ import {
   constantTextOf,
   untyped,
   type Value,
-} from '../../domain/values.js';
-import { writtenNamesOf } from '../../engine/calls/skipped-effects.js';
-import type { Entry, Interpreter, Invocation } from '../../engine/interpreter.js';
-import { isCallResult } from '../../engine/promises.js';
-import { mayBeTested } from '../../ir/uses.js';
-import { isPolledBatch } from '../../kafka/consumers/polled-consumers.js';
-import type { Observer } from '../../kafka/events.js';
-import { isLibraryModel } from '../../models/index.js';
-import { isRequestBody } from '../../models/request-bodies.js';
-import { silenceReasonAt, type SilenceReason } from '../silence-reason.js';
-import { hasWritingSql, ReleasedWaits } from './released-waits.js';
-import { CALLED_NEXT, SharedFlags } from './shared-flags.js';
-import { SkippedHelpers } from './skipped-helpers.js';
-import { divergence, isBefore } from '../queries/report-sites.js';
+} from '../../domain/values.ts';
+import { writtenNamesOf } from '../../engine/calls/skipped-effects.ts';
+import type { Entry, Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { isCallResult } from '../../engine/promises.ts';
+import { mayBeTested } from '../../ir/uses.ts';
+import { isPolledBatch } from '../../kafka/consumers/polled-consumers.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { isLibraryModel } from '../../models/index.ts';
+import { isRequestBody } from '../../models/request-bodies.ts';
+import { silenceReasonAt, type SilenceReason } from '../silence-reason.ts';
+import { hasWritingSql, ReleasedWaits } from './released-waits.ts';
+import { CALLED_NEXT, SharedFlags } from './shared-flags.ts';
+import { SkippedHelpers } from './skipped-helpers.ts';
+import { divergence, isBefore } from '../queries/report-sites.ts';
 
 /** A mark on a path that has passed something that may serialise invocations. */
 export const MAY_HOLD_LOCK = newMark();
@@ -132,7 +132,10 @@ class Locks {
   /** For each begin, the flags before it that turn out to be locks. */
   readonly #flagLocks = new Map<Site, () => Site[]>();
 
-  constructor(private readonly interpreter: Interpreter) {
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
     this.#waits = new ReleasedWaits(interpreter);
     this.#flags = new SharedFlags(interpreter);
     this.#helpers = new SkippedHelpers(interpreter, MAY_HOLD_LOCK, ({ state, site }) => {

@@ -12,16 +12,16 @@
  *   await producer.send(record);
  *   await producer.commit();
  */
-import { profileOf } from '../../../clients/index.js';
-import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import type { Entry } from '../../engine/interpreter.js';
-import { idsOf } from '../../kafka/creations.js';
-import { namesBegin } from '../../selection/relevance.js';
-import { makesIdleProducer } from '../../selection/transaction-files.js';
-import { about, type Check } from '../check.js';
-import { isExportedOrReturned } from '../queries/exits.js';
+import { profileOf } from '../../../clients/index.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Value } from '../../domain/values.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import type { Entry } from '../../engine/interpreter.ts';
+import { idsOf } from '../../kafka/creations.ts';
+import { namesBegin } from '../../selection/relevance.ts';
+import { makesIdleProducer } from '../../selection/transaction-files.ts';
+import { about, type Check } from '../check.ts';
+import { isExportedOrReturned } from '../queries/exits.ts';
 
 /**
  * Whether a value is certainly set, because it is a literal, a template or a concatenation. A variable such

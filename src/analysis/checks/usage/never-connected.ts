@@ -12,18 +12,18 @@
  *   await producer.connect();
  *   app.post('/orders', (request) => transact(request.body));
  */
-import { looksLikeOtherClient } from '../../name-guesses/clients.js';
-import { profileOf } from '../../../clients/index.js';
-import { encloses, entrySiteOf } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { constantKeyOf, nodesOf, type Node } from '../../project/references.js';
-import { namesBegin } from '../../selection/relevance.js';
-import { about, type Check, type CheckReport } from '../check.js';
-import { useOfClientMember } from '../queries/client-members.js';
-import { exportedBy, isExportedOrReturned } from '../queries/exits.js';
+import { looksLikeOtherClient } from '../../name-guesses/clients.ts';
+import { profileOf } from '../../../clients/index.ts';
+import { encloses, entrySiteOf } from '../../domain/sites.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { constantKeyOf, nodesOf, type Node } from '../../project/references.ts';
+import { namesBegin } from '../../selection/relevance.ts';
+import { about, type Check, type CheckReport } from '../check.ts';
+import { useOfClientMember } from '../queries/client-members.ts';
+import { exportedBy, isExportedOrReturned } from '../queries/exits.ts';
 
 /** The fields that hold a producer, if all are private and are only read to call its methods. */
 function privateFieldsOf({ shared, project: { linted } }: Interpreter, producer: Value): string[] {

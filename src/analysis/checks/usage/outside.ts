@@ -11,17 +11,17 @@
  *   await tx.send(record);
  *   await tx.commit();
  */
-import { profileOf } from '../../../clients/index.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { isCallResult } from '../../engine/promises.js';
-import { isConsumer, isPolledBatch, polledConsumerCount } from '../../kafka/consumers/polled-consumers.js';
-import type { ClientCall } from '../../kafka/events.js';
-import { about, type Check, type CheckReport } from '../check.js';
-import type { DetailOf } from '../finding-kind.js';
-import { isBefore, Transactions } from '../queries/report-sites.js';
+import { profileOf } from '../../../clients/index.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { fieldNameOf, ownersOf, type Value } from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { isCallResult } from '../../engine/promises.ts';
+import { isConsumer, isPolledBatch, polledConsumerCount } from '../../kafka/consumers/polled-consumers.ts';
+import type { ClientCall } from '../../kafka/events.ts';
+import { about, type Check, type CheckReport } from '../check.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { isBefore, Transactions } from '../queries/report-sites.ts';
 
 /** How a call bypasses a transaction, if it does. */
 function bypassOf({ method }: ClientCall): DetailOf<'outside'> | undefined {

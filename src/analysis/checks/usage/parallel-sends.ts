@@ -12,20 +12,20 @@
  * Accepted:
  *   for (const record of records) await tx.send(record);
  */
-import { profileOf, type ClientId } from '../../../clients/index.js';
-import type { OperationCall } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { Pending, State } from '../../domain/state.js';
-import { freshTermsOf, type Value } from '../../domain/values.js';
-import { isCallResult } from '../../engine/promises.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { isInRunner } from '../../kafka/runner.js';
-import { isLibraryModel } from '../../models/index.js';
-import { hasRelease } from '../../project/installed/releases.js';
-import type { Check } from '../check.js';
-import type { DetailOf } from '../finding-kind.js';
-import { silenceReasonAt } from '../silence-reason.js';
-import { userSite } from '../queries/report-sites.js';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
+import type { OperationCall } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { Pending, State } from '../../domain/state.ts';
+import { freshTermsOf, type Value } from '../../domain/values.ts';
+import { isCallResult } from '../../engine/promises.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { isInRunner } from '../../kafka/runner.ts';
+import { isLibraryModel } from '../../models/index.ts';
+import { hasRelease } from '../../project/installed/releases.ts';
+import type { Check } from '../check.ts';
+import type { DetailOf } from '../finding-kind.ts';
+import { silenceReasonAt } from '../silence-reason.ts';
+import { userSite } from '../queries/report-sites.ts';
 
 function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
   const { parallelSends } = profileOf(client).behaviour;

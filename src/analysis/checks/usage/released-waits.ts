@@ -11,7 +11,7 @@
  * runs, and does not go into its records. It makes no difference whether the object comes from a library,
  * another module or an injection.
  */
-import { entrySiteOf, isWithin, type Site } from '../../domain/sites.js';
+import { entrySiteOf, isWithin, type Site } from '../../domain/sites.ts';
 import {
   fieldNameOf,
   libraryNameOf,
@@ -21,18 +21,18 @@ import {
   constantTextOf,
   untyped,
   type Value,
-} from '../../domain/values.js';
-import type { State } from '../../domain/state.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import { isCallResult } from '../../engine/promises.js';
+} from '../../domain/values.ts';
+import type { State } from '../../domain/state.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { isCallResult } from '../../engine/promises.ts';
 import {
   looksLikeAttempt,
   looksLikeDatabaseEnd,
   looksLikeReading,
   looksLikeRelease,
   looksLikeWriting,
-} from '../../name-guesses/locks.js';
+} from '../../name-guesses/locks.ts';
 
 /** The object of a method. A library's name stands for it, as in `async-sema:Sema().`. */
 function objectOf(callee: Value): Value | string | undefined {
@@ -75,7 +75,11 @@ export class ReleasedWaits {
   /** For each test, its results on the paths to a begin. Undefined stands for a path without that test. */
   readonly #results = new Map<Site, Set<boolean | undefined>>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   /** Records that the result of an unknown call is awaited before a transaction. */
   noteWait(promise: Value, site: Site): void {

@@ -12,14 +12,14 @@
  *   const orders = runnerWithId('orders-0');
  *   const payments = runnerWithId('payments-0');
  */
-import { contentsOf } from '../../domain/heap.js';
-import { structuralValueOf } from '../../domain/reachability.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { fieldNameOf, constantTextOf, type Shape, type Term, type Value } from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { clusterOf, idsOf } from '../../kafka/creations.js';
-import type { Creation } from '../../kafka/events.js';
-import { about, setIfUnanimous, type Check } from '../check.js';
+import { contentsOf } from '../../domain/heap.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { fieldNameOf, constantTextOf, type Shape, type Term, type Value } from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { clusterOf, idsOf } from '../../kafka/creations.ts';
+import type { Creation } from '../../kafka/events.ts';
+import { about, setIfUnanimous, type Check } from '../check.ts';
 
 type Runner = Term & { readonly site: Site; readonly shape: Extract<Shape, { is: 'runner' }> };
 

@@ -7,10 +7,10 @@
  *
  * Neither holds for `if (!isConnected) { await producer.connect(); isConnected = true; }`.
  */
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { newMark, type Fact, type State } from '../../domain/state.js';
-import { Flag, hasFlag, partsOf, type Value } from '../../domain/values.js';
-import type { Entry, Interpreter } from '../../engine/interpreter.js';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { newMark, type Fact, type State } from '../../domain/state.ts';
+import { Flag, hasFlag, partsOf, type Value } from '../../domain/values.ts';
+import type { Entry, Interpreter } from '../../engine/interpreter.ts';
 
 /** A middleware on this path has called `next()`. */
 export const CALLED_NEXT = newMark();
@@ -44,7 +44,11 @@ export class SharedFlags {
   /** The entry points that write one of those after their begin, or whose middleware does after `next()`. */
   readonly #releasing = new Set<Entry | undefined>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   noteRead(name: string): void {
     this.#read.getOrInsert(this.interpreter.entry, new Set()).add(name);

@@ -8,13 +8,13 @@
  * Handlers that exclude each other do not count, as in `if (mode === 'orders') … else …`. Nor does one that
  * is started after another has been stopped.
  */
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { newMark, type Fact } from '../../domain/state.js';
-import { stops } from '../../domain/stopping-methods.js';
-import { libraryNameOf, union, type Value } from '../../domain/values.js';
-import { runsBesideOthers } from '../../engine/entry-points/concurrency.js';
-import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import type { ClientCall, Creation } from '../../kafka/events.js';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { newMark, type Fact } from '../../domain/state.ts';
+import { stops } from '../../domain/stopping-methods.ts';
+import { libraryNameOf, union, type Value } from '../../domain/values.ts';
+import { runsBesideOthers } from '../../engine/entry-points/concurrency.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import type { ClientCall, Creation } from '../../kafka/events.ts';
 
 /** The path has started a handler, and has stopped nothing since. */
 const RUNNING = newMark();
@@ -50,7 +50,11 @@ export class SimultaneousHandlers {
   /** The producers that a loop creates again after it has started a handler. Each handler has its own. */
   readonly #ofOneHandler = new Set<Value>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   #start(
     { state, site, args }: Invocation,

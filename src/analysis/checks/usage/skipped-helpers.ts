@@ -8,15 +8,15 @@ import {
   looksLikeLockArgument,
   looksLikeReading,
   looksLikeWriting,
-} from '../../name-guesses/locks.js';
-import { structuralValueOf } from '../../domain/reachability.js';
-import { entrySiteOf, Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { ownersOf, partsOf, constantTextOf, type Value } from '../../domain/values.js';
-import { outerCall, type Invocation, type Interpreter } from '../../engine/interpreter.js';
-import { awaitValue, isCallResult } from '../../engine/promises.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { allInstructionsOf } from '../../ir/uses.js';
+} from '../../name-guesses/locks.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import { entrySiteOf, Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { ownersOf, partsOf, constantTextOf, type Value } from '../../domain/values.ts';
+import { outerCall, type Invocation, type Interpreter } from '../../engine/interpreter.ts';
+import { awaitValue, isCallResult } from '../../engine/promises.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { allInstructionsOf } from '../../ir/uses.ts';
 
 /** Helpers that call helpers are followed this far. */
 const MAX_DEPTH = 3;
@@ -37,15 +37,19 @@ export class SkippedHelpers {
   /** The helpers that are being executed, outermost first, with the names that they are called by. */
   readonly #running: { readonly path: readonly string[]; readonly fn: IrFunction }[] = [];
 
+  private readonly interpreter: Interpreter;
+  private readonly lockMark: number;
+  private readonly noteLockByName: (call: Invocation) => void;
+
   /**
    * @param lockMark - The mark that a path gets when it passes something that may be a lock.
    * @param noteLockByName - Sets that mark because of a name.
    */
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly lockMark: number,
-    private readonly noteLockByName: (call: Invocation) => void,
-  ) {}
+  constructor(interpreter: Interpreter, lockMark: number, noteLockByName: (call: Invocation) => void) {
+    this.interpreter = interpreter;
+    this.lockMark = lockMark;
+    this.noteLockByName = noteLockByName;
+  }
 
   get isRunning(): boolean {
     return this.#running.length > 0;

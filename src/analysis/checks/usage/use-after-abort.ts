@@ -18,18 +18,18 @@
  *     throw error;
  *   }
  */
-import { isAccepted } from '../../../taxonomy/index.js';
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import { looksLikeThrowing } from '../../name-guesses/control-flow.js';
-import type { Session } from '../../domain/sessions.js';
-import type { Site } from '../../domain/sites.js';
-import { newMark, type State } from '../../domain/state.js';
-import { Flag, hasFlag, libraryNameOf, type Term, type Value } from '../../domain/values.js';
-import { mayReact } from '../../engine/calls/relevant-calls.js';
-import type { Invocation } from '../../engine/interpreter.js';
-import type { OperationEvent } from '../../kafka/events.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
-import { about, certainOrigins, type Check } from '../check.js';
+import { isAccepted } from '../../../taxonomy/index.ts';
+import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
+import { looksLikeThrowing } from '../../name-guesses/control-flow.ts';
+import type { Session } from '../../domain/sessions.ts';
+import type { Site } from '../../domain/sites.ts';
+import { newMark, type State } from '../../domain/state.ts';
+import { Flag, hasFlag, libraryNameOf, type Term, type Value } from '../../domain/values.ts';
+import { mayReact } from '../../engine/calls/relevant-calls.ts';
+import type { Invocation } from '../../engine/interpreter.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
+import { about, certainOrigins, type Check } from '../check.ts';
 
 /** Since its abort, the path has passed an undecided test that may detect it, such as `if (this.isOpen)`. */
 const GUARDED = newMark();

@@ -5,11 +5,11 @@
  *   queue.on('error', () => process.exit(1));
  *   channel.on('close', () => process.exit(1));
  */
-import { constantTextOf, libraryNameOf, untyped, type Value } from '../../domain/values.js';
-import { nodesOf } from '../../project/references.js';
-import type { Interpreter, Invocation } from '../interpreter.js';
-import { runState } from '../run-state.js';
-import { Observers } from './observers.js';
+import { constantTextOf, libraryNameOf, untyped, type Value } from '../../domain/values.ts';
+import { nodesOf } from '../../project/references.ts';
+import type { Interpreter, Invocation } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
+import { Observers } from './observers.ts';
 
 const listeningCalls = runState(() => new Map<Value, Invocation[]>());
 

@@ -1,8 +1,8 @@
 /* Finds the listeners of an event in the code of a process, whether or not the engine runs that code. */
-import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
-import { constantKeyOf, nodesOf, type Node } from '../../project/references.js';
-import type { Interpreter } from '../interpreter.js';
-import { LISTENING, Observers } from './observers.js';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
+import { constantKeyOf, nodesOf, type Node } from '../../project/references.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { LISTENING, Observers } from './observers.ts';
 
 export interface AddedListener {
   /** The call such as `emitter.on(event, listener)`. */

@@ -1,11 +1,11 @@
 /* Recognises a call that only checks a condition, such as `assertValid(brokers.length > 0)`. */
-import { oncePer } from '../../../support/memoize.js';
-import type { Outcome } from '../../domain/state.js';
-import { Flag, hasFlag, type Closure } from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
-import { receivesTrackedValue } from './unknown-calls.js';
+import { oncePer } from '../../../support/memoize.ts';
+import type { Outcome } from '../../domain/state.ts';
+import { Flag, hasFlag, type Closure } from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { allInstructionsOf, instructionsOf } from '../../ir/uses.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
+import { receivesTrackedValue } from './unknown-calls.ts';
 
 /** Whether a function does nothing but test its parameters, and then return or throw a new error. */
 const isAssertion = oncePer((fn: IrFunction): boolean => {

@@ -3,12 +3,12 @@
  * such as `ORDER_FAILED` and `OrderEvents.Failed`. A listener's module is never run, so a constant is looked
  * up in the code that declares it.
  */
-import { encloses } from '../../domain/sites.js';
-import type { IrModule, Item, Location, Operand } from '../../ir/instructions.js';
-import { readSource } from '../../project/file-system.js';
-import { constantKeyOf, nodesOf, type Node } from '../../project/references.js';
-import type { AnalysisScope } from '../../selection/scope.js';
-import { modulesBehind } from './mentioned-code.js';
+import { encloses } from '../../domain/sites.ts';
+import type { IrModule, Item, Location, Operand } from '../../ir/instructions.ts';
+import { readSource } from '../../project/file-system.ts';
+import { constantKeyOf, nodesOf, type Node } from '../../project/references.ts';
+import type { AnalysisScope } from '../../selection/scope.ts';
+import { modulesBehind } from './mentioned-code.ts';
 
 export interface EventName {
   /** Undefined if the code does not show it. */

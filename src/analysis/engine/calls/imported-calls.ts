@@ -3,13 +3,13 @@
  * follows only its success and the failures of its Kafka calls. Other problems, such as a failed abort, an
  * application error or a dropped promise, are checked in that file.
  */
-import { hasEnded, isActive } from '../../domain/sessions.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Closure } from '../../domain/values.js';
-import { isModelCode } from '../../project/project.js';
-import type { Frame, Invocation, Interpreter } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import { hasEnded, isActive } from '../../domain/sessions.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Closure } from '../../domain/values.ts';
+import { isModelCode } from '../../project/project.ts';
+import type { Frame, Invocation, Interpreter } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 /** Computes `Frame.codeKind` for a new call. */
 export function codeKindOf(

@@ -2,16 +2,16 @@
  * Tells a method that may retry its callback from a queue or a circuit breaker. Those stay unknown code,
  * because the options of their instance, such as a `fallback`, may be unknown.
  */
-import { looksLikeRetrying } from '../../name-guesses/control-flow.js';
-import { encloses } from '../../domain/sites.js';
-import { State } from '../../domain/state.js';
-import { isCallable, type Value } from '../../domain/values.js';
-import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
-import { isModelCode } from '../../project/project.js';
-import { fieldOf, valueAtPath } from '../imports.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
-import { functionsIn, functionsNamed, mayReach, sourceValueOf } from './reached-code.js';
+import { looksLikeRetrying } from '../../name-guesses/control-flow.ts';
+import { encloses } from '../../domain/sites.ts';
+import { State } from '../../domain/state.ts';
+import { isCallable, type Value } from '../../domain/values.ts';
+import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
+import { isModelCode } from '../../project/project.ts';
+import { fieldOf, valueAtPath } from '../imports.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
+import { functionsIn, functionsNamed, mayReach, sourceValueOf } from './reached-code.ts';
 
 /** The `catch` blocks and the arguments of `.catch()` in some functions. */
 const handlersIn = (functions: readonly IrFunction[]): Location[] =>

@@ -1,11 +1,11 @@
 /* Finds the project's functions by the names that other code mentions, without running any module. */
-import type { Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
-import { loadModule } from '../../project/parse.js';
-import { find, nodesOf, type Node } from '../../project/references.js';
-import { isOwnPath } from '../../project/resolution/packages.js';
-import { exportersOfImport } from '../../project/source-files.js';
-import type { AnalysisScope } from '../../selection/scope.js';
+import type { Call, IrFunction, IrModule } from '../../ir/instructions.ts';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
+import { loadModule } from '../../project/parse.ts';
+import { find, nodesOf, type Node } from '../../project/references.ts';
+import { isOwnPath } from '../../project/resolution/packages.ts';
+import { exportersOfImport } from '../../project/source-files.ts';
+import type { AnalysisScope } from '../../selection/scope.ts';
 
 /** A function of the project. */
 export interface ProjectFunction {

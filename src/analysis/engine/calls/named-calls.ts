@@ -1,11 +1,11 @@
 /* Unknown calls in an error handler that are judged by their names: they test, record or recover. */
-import { wordOf } from '../../domain/named-tests.js';
-import { errorAskedFor, errorClassTestedBy, looksLikeClassifier } from '../../name-guesses/errors.js';
-import { loggingNamedBy } from '../../name-guesses/logging.js';
-import { recoveryNamedBy } from '../../name-guesses/recovery.js';
-import { isErrorPath, isCallable, constantTextOf, type Term, type Value } from '../../domain/values.js';
-import { isOnRequest } from '../entry-points/invoke.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
+import { wordOf } from '../../domain/named-tests.ts';
+import { errorAskedFor, errorClassTestedBy, looksLikeClassifier } from '../../name-guesses/errors.ts';
+import { loggingNamedBy } from '../../name-guesses/logging.ts';
+import { recoveryNamedBy } from '../../name-guesses/recovery.ts';
+import { isErrorPath, isCallable, constantTextOf, type Term, type Value } from '../../domain/values.ts';
+import { isOnRequest } from '../entry-points/invoke.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
 
 /** The result of a call such as `isAbortable(error)`, which only tests the error and does not surface it. */
 export function verdictOf(

@@ -10,10 +10,10 @@
  * Listeners are found through the emitter's references in the IR (project/references.ts), because the engine
  * may never run the code that adds them.
  */
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import type { Call, Instruction, InstructionOf, Location } from '../../ir/instructions.js';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { STOPPING_METHODS } from '../../domain/stopping-methods.ts';
+import type { Call, Instruction, InstructionOf, Location } from '../../ir/instructions.ts';
 import {
   constantKeyOf,
   nodesOf,
@@ -22,14 +22,14 @@ import {
   type NextHolders,
   type Holder,
   type Node,
-} from '../../project/references.js';
-import { calleeNameOf } from '../../ir/uses.js';
-import { isEmitterPackage } from '../../project/scan.js';
-import type { Interpreter, Position } from '../interpreter.js';
-import { mayEscalate } from './escalation.js';
-import { functionsAt } from './reached-code.js';
-import { isValueNamespace } from '../../../support/built-ins.js';
-import { runState } from '../run-state.js';
+} from '../../project/references.ts';
+import { calleeNameOf } from '../../ir/uses.ts';
+import { isEmitterPackage } from '../../project/scan.ts';
+import type { Interpreter, Position } from '../interpreter.ts';
+import { mayEscalate } from './escalation.ts';
+import { functionsAt } from './reached-code.ts';
+import { isValueNamespace } from '../../../support/built-ins.ts';
+import { runState } from '../run-state.ts';
 
 /** No other process can see that an object of these libraries is closed, as the peer of a socket can. */
 const LOCAL_RESOURCES = /^(?:fs|fs\/promises|stream|zlib|perf_hooks|AbortController)$/;
@@ -58,11 +58,11 @@ export class Observers {
   /** The listeners and helpers that have been read, so that a recursion ends. */
   readonly #visited = new Set<Node>();
 
+  private readonly interpreter: Interpreter;
+
   /** @param crossesFiles - Whether values are followed into other files, as is done only for an event. */
-  constructor(
-    private readonly interpreter: Interpreter,
-    crossesFiles: boolean,
-  ) {
+  constructor(interpreter: Interpreter, crossesFiles: boolean) {
+    this.interpreter = interpreter;
     this.#references = new References(interpreter.project, crossesFiles);
   }
 

@@ -7,33 +7,33 @@
  *
  * An RxJS subject counts as an event that is named after its variable or field.
  */
-import { cachedIn, oncePer } from '../../../support/memoize.js';
-import { looksLikeFactory, looksLikeProducer } from '../../name-guesses/clients.js';
-import { looksLikeRecovery, looksLikeRenewal } from '../../name-guesses/recovery.js';
-import { encloses, type Site } from '../../domain/sites.js';
-import { STOPPING_METHODS } from '../../domain/stopping-methods.js';
-import type { Call, Decorator, IrModule, Item, Location } from '../../ir/instructions.js';
-import { calleeNameOf, instructionsOf, isUnused } from '../../ir/uses.js';
-import { readSource } from '../../project/file-system.js';
-import { errorHandlerFilesNear, filesMentioningNear, importersOf } from '../../project/package-index.js';
-import { loadModule } from '../../project/parse.js';
-import { constantKeyOf, type Node } from '../../project/references.js';
-import { isOwnPath } from '../../project/resolution/packages.js';
-import { mentions } from '../../project/scan.js';
-import { importedFiles } from '../../project/source-files.js';
-import { isTestFile } from '../../project/test-files.js';
-import type { AnalysisScope } from '../../selection/scope.js';
-import { onlyValueOf } from '../collections/batches.js';
-import type { Interpreter } from '../interpreter.js';
-import { eventAtPath, eventInArgument, matchesPattern, type EventName } from './event-names.js';
+import { cachedIn, oncePer } from '../../../support/memoize.ts';
+import { looksLikeFactory, looksLikeProducer } from '../../name-guesses/clients.ts';
+import { looksLikeRecovery, looksLikeRenewal } from '../../name-guesses/recovery.ts';
+import { encloses, type Site } from '../../domain/sites.ts';
+import { STOPPING_METHODS } from '../../domain/stopping-methods.ts';
+import type { Call, Decorator, IrModule, Item, Location } from '../../ir/instructions.ts';
+import { calleeNameOf, instructionsOf, isUnused } from '../../ir/uses.ts';
+import { readSource } from '../../project/file-system.ts';
+import { errorHandlerFilesNear, filesMentioningNear, importersOf } from '../../project/package-index.ts';
+import { loadModule } from '../../project/parse.ts';
+import { constantKeyOf, type Node } from '../../project/references.ts';
+import { isOwnPath } from '../../project/resolution/packages.ts';
+import { mentions } from '../../project/scan.ts';
+import { importedFiles } from '../../project/source-files.ts';
+import { isTestFile } from '../../project/test-files.ts';
+import type { AnalysisScope } from '../../selection/scope.ts';
+import { onlyValueOf } from '../collections/batches.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { eventAtPath, eventInArgument, matchesPattern, type EventName } from './event-names.ts';
 import {
   declaredFunctions,
   isEndOfStream,
   nodesReachedFrom,
   type ProjectFunction,
-} from './mentioned-code.js';
-import { LISTENING } from './observers.js';
-import { isExit } from './reached-code.js';
+} from './mentioned-code.ts';
+import { LISTENING } from './observers.ts';
+import { isExit } from './reached-code.ts';
 
 type LintedFile = AnalysisScope & { readonly file: string };
 

@@ -1,7 +1,7 @@
 /* Whether a call matters to a transaction: it may perform an operation, or react to an error. */
-import { shapeOf, type Value } from '../../domain/values.js';
-import { errorsIn } from '../errors/error-flow.js';
-import type { Interpreter, Invocation } from '../interpreter.js';
+import { shapeOf, type Value } from '../../domain/values.ts';
+import { errorsIn } from '../errors/error-flow.ts';
+import type { Interpreter, Invocation } from '../interpreter.ts';
 
 /** Equal for the calls at one site that have the same constants as arguments. */
 export const successPathKey = ({ site, args }: Invocation): string =>

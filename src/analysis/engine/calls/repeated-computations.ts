@@ -1,13 +1,13 @@
 /* Relates what a second attempt computes to what the first one did, so that their records can be compared. */
-import { oncePer } from '../../../support/memoize.js';
-import { has, Status } from '../../domain/errors.js';
-import { encloses } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { printFunction } from '../../ir/print.js';
-import type { Interpreter } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { has, Status } from '../../domain/errors.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { printFunction } from '../../ir/print.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 /** For each symbolic result of a call, whether a path with an error has computed it too. */
 export const recomputationsOf = runState(() => new Map<Value, boolean>());

@@ -3,7 +3,7 @@
  * it can reach. What the path knows of those variables, fields and collections is forgotten. Clients, errors
  * and functions stay, since they are tracked separately.
  */
-import { oncePer } from '../../../support/memoize.js';
+import { oncePer } from '../../../support/memoize.ts';
 import {
   contentsOf,
   isEmptyCollection,
@@ -11,20 +11,20 @@ import {
   withField,
   withOverrides,
   type HeapObject,
-} from '../../domain/heap.js';
-import { capturedCells, isKeptInJoin, reachable } from '../../domain/reachability.js';
-import { objectsInChainOf } from '../../domain/prototypes.js';
-import { encloses } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isCallable, type Closure, type Value } from '../../domain/values.js';
-import type { IrFunction, IrModule } from '../../ir/instructions.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import { nodesOf } from '../../project/references.js';
-import { invalidate } from '../errors/error-flow.js';
-import { setterField } from '../objects/keys.js';
-import type { Interpreter } from '../interpreter.js';
-import { overridesBy } from '../objects/overrides.js';
-import { forgotten } from '../shared-state.js';
+} from '../../domain/heap.ts';
+import { capturedCells, isKeptInJoin, reachable } from '../../domain/reachability.ts';
+import { objectsInChainOf } from '../../domain/prototypes.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { isCallable, type Closure, type Value } from '../../domain/values.ts';
+import type { IrFunction, IrModule } from '../../ir/instructions.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { nodesOf } from '../../project/references.ts';
+import { invalidate } from '../errors/error-flow.ts';
+import { setterField } from '../objects/keys.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { overridesBy } from '../objects/overrides.ts';
+import { forgotten } from '../shared-state.ts';
 
 /** The methods that change the size of an array, a set or a map. */
 const RESIZING = [

@@ -2,13 +2,13 @@
  * Computes the value of an unresolved import or of a skipped call on demand, when a check or a model needs
  * it.
  */
-import { Site } from '../../domain/sites.js';
-import type { Outcome, State } from '../../domain/state.js';
-import { Flag, libraryNameOf, nameIn, ownersOf, type Term, type Value } from '../../domain/values.js';
-import { invoke, runForValues } from '../entry-points/invoke.js';
-import { outermost, type Interpreter } from '../interpreter.js';
-import { load, outcomesOf } from '../objects/objects.js';
-import { readInstance } from './unread-classes.js';
+import { Site } from '../../domain/sites.ts';
+import type { Outcome, State } from '../../domain/state.ts';
+import { Flag, libraryNameOf, nameIn, ownersOf, type Term, type Value } from '../../domain/values.ts';
+import { invoke, runForValues } from '../entry-points/invoke.ts';
+import { outermost, type Interpreter } from '../interpreter.ts';
+import { load, outcomesOf } from '../objects/objects.ts';
+import { readInstance } from './unread-classes.ts';
 
 /** Helpers that call helpers are followed this far. */
 const MAX_DEPTH = 4;

@@ -2,21 +2,21 @@
  * Unknown functions that are assumed only to run their callback. In `return withSpan(() => tx.send(record))`,
  * the caller gets the error of the send as if there were no `withSpan`.
  */
-import type { Outcome, State } from '../../domain/state.js';
-import { isCallable, libraryNameOf, type Value } from '../../domain/values.js';
-import type { Call } from '../../ir/instructions.js';
-import { instructionsOf, isCallersOutcome } from '../../ir/uses.js';
-import { looksLikeProducer } from '../../name-guesses/clients.js';
-import { looksLikeTransactionScope } from '../../name-guesses/locks.js';
-import { isArgument } from '../entry-points/invoke.js';
-import { throwApplicationError } from '../errors/error-flow.js';
-import type { Frame, Interpreter, Invocation } from '../interpreter.js';
-import { mayThrow, runAsync } from '../promises.js';
-import { registeredBy } from '../servers/registrations.js';
-import { functionsIn } from './reached-code.js';
-import { callbackInvocation } from './unknown-callbacks.js';
-import { isRelevant } from './relevant-calls.js';
-import { escape, LOGGER } from './unknown-calls.js';
+import type { Outcome, State } from '../../domain/state.ts';
+import { isCallable, libraryNameOf, type Value } from '../../domain/values.ts';
+import type { Call } from '../../ir/instructions.ts';
+import { instructionsOf, isCallersOutcome } from '../../ir/uses.ts';
+import { looksLikeProducer } from '../../name-guesses/clients.ts';
+import { looksLikeTransactionScope } from '../../name-guesses/locks.ts';
+import { isArgument } from '../entry-points/invoke.ts';
+import { throwApplicationError } from '../errors/error-flow.ts';
+import type { Frame, Interpreter, Invocation } from '../interpreter.ts';
+import { mayThrow, runAsync } from '../promises.ts';
+import { registeredBy } from '../servers/registrations.ts';
+import { functionsIn } from './reached-code.ts';
+import { callbackInvocation } from './unknown-callbacks.ts';
+import { isRelevant } from './relevant-calls.ts';
+import { escape, LOGGER } from './unknown-calls.ts';
 
 /**
  * Whether a function's result is awaited by its caller, or returned to one that awaits it. An entry point's

@@ -1,16 +1,16 @@
 /* The functions that unknown code receives. Each runs at once, or later as an entry point. */
-import { DoubtReason } from '../../domain/doubts.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
-import { isCallable, libraryNameOf, union, type Shape, type Value } from '../../domain/values.js';
-import { doubt } from '../errors/error-flow.js';
-import { innerCall, type Interpreter, type Invocation, type Registration } from '../interpreter.js';
-import { awaitValue } from '../promises.js';
-import type { Registered } from '../servers/registrations.js';
-import { unwrap } from '../servers/wrapped-handlers.js';
-import { publish } from '../shared-state.js';
-import { callbacksIn, forgetWrites } from './skipped-effects.js';
-import { isRelevant, mayReact } from './relevant-calls.js';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
+import { isCallable, libraryNameOf, union, type Shape, type Value } from '../../domain/values.ts';
+import { doubt } from '../errors/error-flow.ts';
+import { innerCall, type Interpreter, type Invocation, type Registration } from '../interpreter.ts';
+import { awaitValue } from '../promises.ts';
+import type { Registered } from '../servers/registrations.ts';
+import { unwrap } from '../servers/wrapped-handlers.ts';
+import { publish } from '../shared-state.ts';
+import { callbacksIn, forgetWrites } from './skipped-effects.ts';
+import { isRelevant, mayReact } from './relevant-calls.ts';
 
 /** A call of a callback with unknown arguments. `shape` is that of the first one, if it is known. */
 export function callbackInvocation(

@@ -7,13 +7,13 @@
  *
  * They fail in an imported transaction too, because only its callers show whether the program goes on.
  */
-import { isActive } from '../../domain/sessions.js';
-import type { Outcome } from '../../domain/state.js';
-import { libraryNameOf, type Value } from '../../domain/values.js';
-import type { Call } from '../../ir/instructions.js';
-import { calleeNameOf } from '../../ir/uses.js';
-import type { Interpreter, Invocation } from '../interpreter.js';
-import { functionsIn, sourceValueOf } from './reached-code.js';
+import { isActive } from '../../domain/sessions.ts';
+import type { Outcome } from '../../domain/state.ts';
+import { libraryNameOf, type Value } from '../../domain/values.ts';
+import type { Call } from '../../ir/instructions.ts';
+import { calleeNameOf } from '../../ir/uses.ts';
+import type { Interpreter, Invocation } from '../interpreter.ts';
+import { functionsIn, sourceValueOf } from './reached-code.ts';
 
 const SCHEMA_LIBRARIES = /^(?:zod|valibot)\b/;
 

@@ -7,11 +7,11 @@
  *
  * Another call has added the function, so it is unknown code. But unlike other unknown code, it cannot throw.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { fieldNameOf, ownersOf, untyped, type Value } from '../../domain/values.js';
-import type { IrModule, Location } from '../../ir/instructions.js';
-import { calleeNameOf, callsUsing, executorsIn, instructionsOf } from '../../ir/uses.js';
-import type { Interpreter, Invocation } from '../interpreter.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { fieldNameOf, ownersOf, untyped, type Value } from '../../domain/values.ts';
+import type { IrModule, Location } from '../../ir/instructions.ts';
+import { calleeNameOf, callsUsing, executorsIn, instructionsOf } from '../../ir/uses.ts';
+import type { Interpreter, Invocation } from '../interpreter.ts';
 
 interface Waiters {
   /** The calls that use a collection of waiters, or one of its elements. */

@@ -1,13 +1,13 @@
 /* The wait for an element in `for await`, and whether it keeps apart the calls that the loop starts. */
-import { durationOf, LONGEST_TRANSACTION } from '../../domain/durations.js';
-import { encloses } from '../../domain/sites.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
-import { libraryNameOf, nameIn, ownersOf, shapeOf, type Value } from '../../domain/values.js';
-import { mayBeTested } from '../../ir/uses.js';
-import type { Node } from '../../project/references.js';
-import { functionsAt, irNodesIn, mayReach } from '../calls/reached-code.js';
-import type { Interpreter, Position } from '../interpreter.js';
-import { awaitValue } from '../promises.js';
+import { durationOf, LONGEST_TRANSACTION } from '../../domain/durations.ts';
+import { encloses } from '../../domain/sites.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
+import { libraryNameOf, nameIn, ownersOf, shapeOf, type Value } from '../../domain/values.ts';
+import { mayBeTested } from '../../ir/uses.ts';
+import type { Node } from '../../project/references.ts';
+import { functionsAt, irNodesIn, mayReach } from '../calls/reached-code.ts';
+import type { Interpreter, Position } from '../interpreter.ts';
+import { awaitValue } from '../promises.ts';
 
 /** Whether a value is an interval of `node:timers/promises` that outlasts any transaction. */
 const isLongInterval = (value: Value): boolean =>

@@ -7,14 +7,14 @@
  *
  * The callers may be in files that the engine does not run, so this reads their code.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import type { Block, IrFunction, IrModule, Operand } from '../../ir/instructions.js';
-import { calleeNameOf } from '../../ir/uses.js';
-import { find, constantKeyOf, nodesOf, type Node } from '../../project/references.js';
-import type { Project } from '../../selection/project.js';
-import { batchOf, convertedBatchesOf, inputOf, isSameBatch, onlyValueOf, type Batch } from './batches.js';
-import { isExit } from '../calls/reached-code.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import type { Block, IrFunction, IrModule, Operand } from '../../ir/instructions.ts';
+import { calleeNameOf } from '../../ir/uses.ts';
+import { find, constantKeyOf, nodesOf, type Node } from '../../project/references.ts';
+import type { Project } from '../../selection/project.ts';
+import { batchOf, convertedBatchesOf, inputOf, isSameBatch, onlyValueOf, type Batch } from './batches.ts';
+import { isExit } from '../calls/reached-code.ts';
 
 const COMPARISONS: Readonly<Record<string, (left: number, right: number) => boolean>> = {
   '<': (left, right) => left < right,

@@ -1,7 +1,7 @@
 /* Traces a list back to where it comes from, through the steps that keep it empty or not. */
-import type { Call, Operand, Register, Variable } from '../../ir/instructions.js';
-import { calleeNameOf } from '../../ir/uses.js';
-import { find, constantKeyOf, nodesOf, type Node } from '../../project/references.js';
+import type { Call, Operand, Register, Variable } from '../../ir/instructions.ts';
+import { calleeNameOf } from '../../ir/uses.ts';
+import { find, constantKeyOf, nodesOf, type Node } from '../../project/references.ts';
 
 /** Where a list comes from. For `job.rows.map(toRecord)`, `root` is `job` and `keys` has `rows`. */
 export interface Batch {

@@ -1,11 +1,11 @@
 /* Lists and iteration. A list is exact, or a summary of the values that its elements may have. */
 
-import { MAX_ROWS } from '../../coverage-limits.js';
-import { heapObject, type HeapObject } from '../../domain/heap.js';
-import { structuralValueOf, isKeptInJoin, reachable } from '../../domain/reachability.js';
-import { isRelevant } from '../calls/relevant-calls.js';
-import type { Site } from '../../domain/sites.js';
-import { MAX_FACTS, newMark, type State } from '../../domain/state.js';
+import { MAX_ROWS } from '../../coverage-limits.ts';
+import { heapObject, type HeapObject } from '../../domain/heap.ts';
+import { structuralValueOf, isKeptInJoin, reachable } from '../../domain/reachability.ts';
+import { isRelevant } from '../calls/relevant-calls.ts';
+import type { Site } from '../../domain/sites.ts';
+import { MAX_FACTS, newMark, type State } from '../../domain/state.ts';
 import {
   Flag,
   hasFlag,
@@ -15,13 +15,13 @@ import {
   type Ref,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import type { Location } from '../../ir/instructions.js';
-import { isModelCode } from '../../project/project.js';
-import { invalidate, hasIsolatedFailure, markBounded, undoInvalidation } from '../errors/error-flow.js';
-import { isAfterFailure, type Interpreter, type Position } from '../interpreter.js';
-import { itemShape } from '../objects/shapes.js';
-import { isSetUp } from '../tables/tables.js';
+} from '../../domain/values.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { isModelCode } from '../../project/project.ts';
+import { invalidate, hasIsolatedFailure, markBounded, undoInvalidation } from '../errors/error-flow.ts';
+import { isAfterFailure, type Interpreter, type Position } from '../interpreter.ts';
+import { itemShape } from '../objects/shapes.ts';
+import { isSetUp } from '../tables/tables.ts';
 
 /**
  * A list keeps at most this many items that the analysis does not track. Further ones are represented by one

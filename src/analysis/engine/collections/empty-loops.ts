@@ -1,13 +1,13 @@
 /* The exception to the assumption that a loop runs at least once. */
-import { oncePer } from '../../../support/memoize.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { untyped, type Value } from '../../domain/values.js';
-import type { Block, Instruction, IrFunction } from '../../ir/instructions.js';
-import { isGuardedByCallers } from './batch-guards.js';
-import { sizeOf } from './collections.js';
-import { assume } from '../conditions.js';
-import type { Interpreter, Position } from '../interpreter.js';
+import { oncePer } from '../../../support/memoize.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { untyped, type Value } from '../../domain/values.ts';
+import type { Block, Instruction, IrFunction } from '../../ir/instructions.ts';
+import { isGuardedByCallers } from './batch-guards.ts';
+import { sizeOf } from './collections.ts';
+import { assume } from '../conditions.ts';
+import type { Interpreter, Position } from '../interpreter.ts';
 
 /** The variable in which an instruction records progress: `sent++`, `hasSent = true` or `sent.push(id)`. */
 function progressVariableOf(code: Instruction, previous: Instruction | undefined): string | undefined {

@@ -4,10 +4,10 @@
  *
  *   for await (const id of orders.values().map(publish)) console.log(id); // one transaction at a time
  */
-import { heapObject, type HeapObject } from '../../domain/heap.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import { callAt, type Interpreter, type Position } from '../interpreter.js';
+import { heapObject, type HeapObject } from '../../domain/heap.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import { callAt, type Interpreter, type Position } from '../interpreter.ts';
 
 export type SequenceKind = 'iterator' | 'stream';
 

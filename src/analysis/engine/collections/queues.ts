@@ -9,12 +9,12 @@
  * Records that are taken from it after an error are new ones, so sending them is no resend. The exception is
  * a handler that has put the old records back.
  */
-import { reachableFrom } from '../../../support/work-list.js';
-import { newStatus, type ErrorOrigin } from '../../domain/errors.js';
-import { isEmptyCollection, opened, type HeapObject } from '../../domain/heap.js';
-import { structuralValueOf, reachable } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { newStatus, type ErrorOrigin } from '../../domain/errors.ts';
+import { isEmptyCollection, opened, type HeapObject } from '../../domain/heap.ts';
+import { structuralValueOf, reachable } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
 import {
   Flag,
   hasFlag,
@@ -24,14 +24,14 @@ import {
   untyped,
   type Constant,
   type Value,
-} from '../../domain/values.js';
-import type { IrFunction, IrModule, Location, Variable } from '../../ir/instructions.js';
-import { changesIn, outermostCallersOf, type VariableChange } from '../../ir/changes.js';
-import { isModelCode } from '../../project/project.js';
-import { invalidate, errorsWhere, isInHandler, mark } from '../errors/error-flow.js';
-import type { Interpreter, Position } from '../interpreter.js';
-import { forgotten } from '../shared-state.js';
-import { runState } from '../run-state.js';
+} from '../../domain/values.ts';
+import type { IrFunction, IrModule, Location, Variable } from '../../ir/instructions.ts';
+import { changesIn, outermostCallersOf, type VariableChange } from '../../ir/changes.ts';
+import { isModelCode } from '../../project/project.ts';
+import { invalidate, errorsWhere, isInHandler, mark } from '../errors/error-flow.ts';
+import type { Interpreter, Position } from '../interpreter.ts';
+import { forgotten } from '../shared-state.ts';
+import { runState } from '../run-state.ts';
 
 /** The collections and values that some path has taken from, and their copies. */
 const sources = runState(() => new Set<Value>());

@@ -1,14 +1,14 @@
 /* Tells streams and iterators from arrays. All three have methods such as `map` and `forEach`. */
-import { libraryNameOf, ownersOf, shapeOf, type Value } from '../../domain/values.js';
-import { calleeNameOf } from '../../ir/uses.js';
-import { looksLikeStream } from '../../name-guesses/streams.js';
-import type { Node } from '../../project/references.js';
-import { irNodesIn } from '../calls/reached-code.js';
-import { isRelevant } from '../calls/relevant-calls.js';
-import type { Interpreter, Invocation, Model } from '../interpreter.js';
-import { onlyValueOf } from './batches.js';
-import { lazySequenceOf, type SequenceKind } from './lazy-sequences.js';
-import { FINAL_HELPER, LAZY_HELPER, useOf } from './sequence-uses.js';
+import { libraryNameOf, ownersOf, shapeOf, type Value } from '../../domain/values.ts';
+import { calleeNameOf } from '../../ir/uses.ts';
+import { looksLikeStream } from '../../name-guesses/streams.ts';
+import type { Node } from '../../project/references.ts';
+import { irNodesIn } from '../calls/reached-code.ts';
+import { isRelevant } from '../calls/relevant-calls.ts';
+import type { Interpreter, Invocation, Model } from '../interpreter.ts';
+import { onlyValueOf } from './batches.ts';
+import { lazySequenceOf, type SequenceKind } from './lazy-sequences.ts';
+import { FINAL_HELPER, LAZY_HELPER, useOf } from './sequence-uses.ts';
 
 /** Library names such as `stream:Readable.from()` and `fs:createReadStream().pipe()`. */
 const NODE_STREAM = /^(?:stream:[\w.]+|fs:(?:create)?ReadStream)\(\)(?:\.(?:pipe|compose|setEncoding)\(\))*$/;

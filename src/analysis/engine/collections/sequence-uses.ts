@@ -1,7 +1,7 @@
 /* Finds what becomes of the result of a helper such as `map()`. A lazy one does nothing until it is read. */
-import type { Item } from '../../ir/instructions.js';
-import { calleeNameOf } from '../../ir/uses.js';
-import { find, type Node } from '../../project/references.js';
+import type { Item } from '../../ir/instructions.ts';
+import { calleeNameOf } from '../../ir/uses.ts';
+import { find, type Node } from '../../project/references.ts';
 
 /** The helpers that give another stream or iterator, and those that read one to its end. */
 export const LAZY_HELPER = /^(?:map|flatMap|filter|take|drop)$/;

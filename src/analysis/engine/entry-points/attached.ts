@@ -2,11 +2,11 @@
  * Values that an application stores on its framework and that its handlers read back from their arguments, as
  * in `fastify.decorate('publisher', p)` or Express's `app.locals.publisher = p`.
  */
-import { returning, type State } from '../../domain/state.js';
-import { fieldNameOf, libraryNameOf, constantTextOf, type Term, type Value } from '../../domain/values.js';
-import { transactingMembersOf } from './dependencies.js';
-import type { Interpreter, Native } from '../interpreter.js';
-import { publish } from '../shared-state.js';
+import { returning, type State } from '../../domain/state.ts';
+import { fieldNameOf, libraryNameOf, constantTextOf, type Term, type Value } from '../../domain/values.ts';
+import { transactingMembersOf } from './dependencies.ts';
+import type { Interpreter, Native } from '../interpreter.ts';
+import { publish } from '../shared-state.ts';
 
 /**
  * If `value` reaches a client or a transaction, reading `owner[name]` gives it from now on, for every unknown

@@ -2,15 +2,15 @@
  * Reads whether a job queue calls its handler for several jobs at once. A concurrency that is not known, such
  * as one from the environment, counts as one job at a time.
  */
-import { libraryNameOf, type Value } from '../../domain/values.js';
-import type { Call, Decorator, IrFunction } from '../../ir/instructions.js';
-import { isOlderThan } from '../../project/installed/releases.js';
-import { PREFETCH, type JobQueue } from '../../project/job-queues.js';
-import { find, nodesOf, type Node } from '../../project/references.js';
-import { noteLongImport } from '../imports.js';
-import type { Interpreter, Invocation } from '../interpreter.js';
-import { asWritten } from '../objects/overrides.js';
-import { supervisorOf } from './workers.js';
+import { libraryNameOf, type Value } from '../../domain/values.ts';
+import type { Call, Decorator, IrFunction } from '../../ir/instructions.ts';
+import { isOlderThan } from '../../project/installed/releases.ts';
+import { PREFETCH, type JobQueue } from '../../project/job-queues.ts';
+import { find, nodesOf, type Node } from '../../project/references.ts';
+import { noteLongImport } from '../imports.ts';
+import type { Interpreter, Invocation } from '../interpreter.ts';
+import { asWritten } from '../objects/overrides.ts';
+import { supervisorOf } from './workers.ts';
 
 const isAboveOne = (limit: unknown): boolean => typeof limit === 'number' && limit > 1;
 

@@ -2,13 +2,13 @@
  * Follows dependency injection. A function that receives a publisher is executed whatever its file imports,
  * and so is every function of that file that mentions one of the publisher's methods.
  */
-import { MAX_SEARCHED_PARTS } from '../../coverage-limits.js';
-import { capturedCells } from '../../domain/reachability.js';
-import type { State } from '../../domain/state.js';
-import { shapeOf, constantTextOf, type Closure, type Value } from '../../domain/values.js';
-import { isModelCode } from '../../project/project.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
+import { MAX_SEARCHED_PARTS } from '../../coverage-limits.ts';
+import { capturedCells } from '../../domain/reachability.ts';
+import type { State } from '../../domain/state.ts';
+import { shapeOf, constantTextOf, type Closure, type Value } from '../../domain/values.ts';
+import { isModelCode } from '../../project/project.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
 
 const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'member', 'runner']);
 

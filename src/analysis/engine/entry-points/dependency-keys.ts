@@ -2,10 +2,10 @@
  * Describes the dependencies that a call passes, so that two calls can be compared, even across runs. Two
  * calls of `new Job({ bus: new Bus() })` have the same keys, and `new Job({ bus, audit })` has one more.
  */
-import type { Value } from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import type { Interpreter, Invocation } from '../interpreter.js';
-import { fieldsLeadingTo, transactingPartsOf } from './dependencies.js';
+import type { Value } from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import type { Interpreter, Invocation } from '../interpreter.ts';
+import { fieldsLeadingTo, transactingPartsOf } from './dependencies.ts';
 
 /** The key of an argument itself, beside those of its fields. */
 const WHOLE_ARGUMENT = '';

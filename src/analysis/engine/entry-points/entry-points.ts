@@ -3,37 +3,37 @@
  * exports, the methods of its classes, the functions that it gives to unknown code, and any other function
  * that may perform an operation and was never reached.
  */
-import { MAX_ACTIVATIONS } from '../../coverage-limits.js';
-import type { OperationCall } from '../../domain/errors.js';
-import { contentsOf } from '../../domain/heap.js';
-import { capturedCells, reachable } from '../../domain/reachability.js';
-import { objectsInChainOf } from '../../domain/prototypes.js';
-import { encloses, Site } from '../../domain/sites.js';
-import { State } from '../../domain/state.js';
-import type { Closure, Value } from '../../domain/values.js';
-import type { Decorator, IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { isModelCode } from '../../project/project.js';
-import { mayHandleErrorsOf } from '../../selection/relevance.js';
-import { costlyMainsOf } from '../calls/allowances.js';
-import type { Budget } from '../limits/budget.js';
-import { withGlobalMiddleware } from '../servers/global-middleware.js';
-import { concurrencyOfDecorator } from './concurrency.js';
-import { behaviourOf, type EntryKind } from './entry-kinds.js';
-import { exportedValue, runModule, scopeOf } from '../imports.js';
-import { invoke, type Result } from './invoke.js';
-import type { Entry, Interpreter, Registration } from '../interpreter.js';
-import { afterErrorHandlers } from '../servers/error-handlers.js';
-import { initialState } from '../servers/middleware.js';
-import { callAgain } from './second-call.js';
-import { publish } from '../shared-state.js';
-import { functionsIn } from '../calls/reached-code.js';
-import { isRelevant } from '../calls/relevant-calls.js';
-import { cellOf, closureIn } from '../objects/variables.js';
-import { hasUnknownBase, isPlatformHandler, isSupervised } from './workers.js';
-import type { Wiring } from './wiring.js';
-import { placeOfErrorCallback } from './error-callbacks.js';
-import { looksLikeProducer } from '../../name-guesses/clients.js';
-import { calleeNameOf, instructionsOf, isConstructorFunction } from '../../ir/uses.js';
+import { MAX_ACTIVATIONS } from '../../coverage-limits.ts';
+import type { OperationCall } from '../../domain/errors.ts';
+import { contentsOf } from '../../domain/heap.ts';
+import { capturedCells, reachable } from '../../domain/reachability.ts';
+import { objectsInChainOf } from '../../domain/prototypes.ts';
+import { encloses, Site } from '../../domain/sites.ts';
+import { State } from '../../domain/state.ts';
+import type { Closure, Value } from '../../domain/values.ts';
+import type { Decorator, IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { isModelCode } from '../../project/project.ts';
+import { mayHandleErrorsOf } from '../../selection/relevance.ts';
+import { costlyMainsOf } from '../calls/allowances.ts';
+import type { Budget } from '../limits/budget.ts';
+import { withGlobalMiddleware } from '../servers/global-middleware.ts';
+import { concurrencyOfDecorator } from './concurrency.ts';
+import { behaviourOf, type EntryKind } from './entry-kinds.ts';
+import { exportedValue, runModule, scopeOf } from '../imports.ts';
+import { invoke, type Result } from './invoke.ts';
+import type { Entry, Interpreter, Registration } from '../interpreter.ts';
+import { afterErrorHandlers } from '../servers/error-handlers.ts';
+import { initialState } from '../servers/middleware.ts';
+import { callAgain } from './second-call.ts';
+import { publish } from '../shared-state.ts';
+import { functionsIn } from '../calls/reached-code.ts';
+import { isRelevant } from '../calls/relevant-calls.ts';
+import { cellOf, closureIn } from '../objects/variables.ts';
+import { hasUnknownBase, isPlatformHandler, isSupervised } from './workers.ts';
+import type { Wiring } from './wiring.ts';
+import { placeOfErrorCallback } from './error-callbacks.ts';
+import { looksLikeProducer } from '../../name-guesses/clients.ts';
+import { calleeNameOf, instructionsOf, isConstructorFunction } from '../../ir/uses.ts';
 
 /** How many wrappers around a function of this module are looked through. */
 const MAX_WRAPPERS = 3;
@@ -83,12 +83,17 @@ export class EntryPoints {
   /** The running entry point has not yet reached a transaction that is checked in its own file. */
   #isSearching = true;
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly module: IrModule,
-    private readonly budget: Budget,
-    private readonly wiring: Wiring,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly module: IrModule;
+  private readonly budget: Budget;
+  private readonly wiring: Wiring;
+
+  constructor(interpreter: Interpreter, module: IrModule, budget: Budget, wiring: Wiring) {
+    this.interpreter = interpreter;
+    this.module = module;
+    this.budget = budget;
+    this.wiring = wiring;
+  }
 
   /** The function of an entry point. That of a decorated method is the method, and not its wrapper. */
   #functionOf({ callee }: Entry): IrFunction | undefined {

@@ -6,14 +6,14 @@
  * That file alone cannot tell what `onError` does. The file that supplies it, as in
  * `new Clock(console.error)`, can, so the timer's function is an entry point there too.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { capturedCells, reachable } from '../../domain/reachability.js';
-import { encloses, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isCallable, libraryNameOf, type Value } from '../../domain/values.js';
-import type { IrModule, Location } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
-import type { Interpreter } from '../interpreter.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { capturedCells, reachable } from '../../domain/reachability.ts';
+import { encloses, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { isCallable, libraryNameOf, type Value } from '../../domain/values.ts';
+import type { IrModule, Location } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import type { Interpreter } from '../interpreter.ts';
 
 /** The names of the functions that a module calls in a `catch` block or callback, or passes to `.catch()`. */
 const calledOnErrors = oncePer(({ functions }: IrModule): ReadonlySet<string> => {

@@ -1,10 +1,10 @@
 /* Calls a function as code outside of the analysis does: with unknown arguments. */
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { State, type Outcome } from '../../domain/state.js';
-import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
-import { callAt, outermost, type Entry, type Interpreter } from '../interpreter.js';
-import { exitPromiseOf } from '../errors/late-exits.js';
-import { awaitValue } from '../promises.js';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { State, type Outcome } from '../../domain/state.ts';
+import { fieldNameOf, ownersOf, type Value } from '../../domain/values.ts';
+import { callAt, outermost, type Entry, type Interpreter } from '../interpreter.ts';
+import { exitPromiseOf } from '../errors/late-exits.ts';
+import { awaitValue } from '../promises.ts';
 
 export interface Result extends Outcome {
   /** The function has returned a promise, and that is rejected. */

@@ -7,22 +7,22 @@
  * `producer = undefined` do. Nothing is reported in that call, since it may never happen, but it shows which
  * failures lead to a new producer.
  */
-import { MAX_OPTIONAL_STEPS, MAX_SECOND_CALLS } from '../../coverage-limits.js';
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import { contentsOf } from '../../domain/heap.js';
-import { reachable, sharedAddresses, sharedContents } from '../../domain/reachability.js';
-import { isUninitialised, type Session } from '../../domain/sessions.js';
-import { Site } from '../../domain/sites.js';
-import { newMark, State, type Outcome } from '../../domain/state.js';
-import type { Location } from '../../ir/instructions.js';
-import { behaviourOf } from './entry-kinds.js';
-import { invoke, type Result } from './invoke.js';
-import type { Entry, Invocation, Interpreter } from '../interpreter.js';
-import { afterMiddleware } from '../servers/middleware.js';
-import { searchOtherFiles } from '../servers/handler-search.js';
-import { clearSettledPromises } from '../self-clearing-promises.js';
-import { survivesRejections } from '../errors/unhandled-rejections.js';
-import { runState } from '../run-state.js';
+import { MAX_OPTIONAL_STEPS, MAX_SECOND_CALLS } from '../../coverage-limits.ts';
+import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
+import { contentsOf } from '../../domain/heap.ts';
+import { reachable, sharedAddresses, sharedContents } from '../../domain/reachability.ts';
+import { isUninitialised, type Session } from '../../domain/sessions.ts';
+import { Site } from '../../domain/sites.ts';
+import { newMark, State, type Outcome } from '../../domain/state.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { behaviourOf } from './entry-kinds.ts';
+import { invoke, type Result } from './invoke.ts';
+import type { Entry, Invocation, Interpreter } from '../interpreter.ts';
+import { afterMiddleware } from '../servers/middleware.ts';
+import { searchOtherFiles } from '../servers/handler-search.ts';
+import { clearSettledPromises } from '../self-clearing-promises.ts';
+import { survivesRejections } from '../errors/unhandled-rejections.ts';
+import { runState } from '../run-state.ts';
 
 /** The path has stopped a timer, a server or a consumer, so that there may be no further call. */
 export const STOPPED = newMark();

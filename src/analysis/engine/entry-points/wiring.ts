@@ -4,17 +4,17 @@
  * producer or a publisher becomes an entry point with that argument, so that its mistakes are reported in its
  * own file.
  */
-import { MAX_DEPENDENCY_SETS, MAX_WIRING_STEPS, MAX_WIRING_TABLE_STEPS } from '../../coverage-limits.js';
-import { isActive } from '../../domain/sessions.js';
-import type { State } from '../../domain/state.js';
-import type { Closure, Value } from '../../domain/values.js';
-import type { IrFunction, IrModule } from '../../ir/instructions.js';
-import type { Handovers, Injection } from '../../selection/injection/wiring-files.js';
-import { dependencyKeysOf } from './dependency-keys.js';
-import { scopeOf } from '../imports.js';
-import type { Entry, Invocation, Interpreter } from '../interpreter.js';
-import { publish } from '../shared-state.js';
-import { closureIn } from '../objects/variables.js';
+import { MAX_DEPENDENCY_SETS, MAX_WIRING_STEPS, MAX_WIRING_TABLE_STEPS } from '../../coverage-limits.ts';
+import { isActive } from '../../domain/sessions.ts';
+import type { State } from '../../domain/state.ts';
+import type { Closure, Value } from '../../domain/values.ts';
+import type { IrFunction, IrModule } from '../../ir/instructions.ts';
+import type { Handovers, Injection } from '../../selection/injection/wiring-files.ts';
+import { dependencyKeysOf } from './dependency-keys.ts';
+import { scopeOf } from '../imports.ts';
+import type { Entry, Invocation, Interpreter } from '../interpreter.ts';
+import { publish } from '../shared-state.ts';
+import { closureIn } from '../objects/variables.ts';
 
 /** The names with which a function attaches something to a framework. */
 const FRAMEWORK_MEMBERS = {
@@ -34,12 +34,20 @@ export class Wiring {
   #tableSteps = 0;
   #isCut = false;
 
+  private readonly interpreter: Interpreter;
+  readonly files: readonly string[];
+  /** The same kind of run finds the error handlers that other files register. */
+  readonly purpose: 'dependencies' | 'error-handlers';
+
   constructor(
-    private readonly interpreter: Interpreter,
-    readonly files: readonly string[],
-    /** The same kind of run finds the error handlers that other files register. */
-    readonly purpose: 'dependencies' | 'error-handlers' = 'dependencies',
-  ) {}
+    interpreter: Interpreter,
+    files: readonly string[],
+    purpose: 'dependencies' | 'error-handlers' = 'dependencies',
+  ) {
+    this.interpreter = interpreter;
+    this.files = files;
+    this.purpose = purpose;
+  }
 
   get handovers(): Handovers {
     return {

@@ -2,10 +2,10 @@
  * Collects the names and codes that the program itself gives to errors, as a wrapper does with
  * `this.type = 'PRODUCER_FENCED'`. A test for one of them can be true although the client never sets it.
  */
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { Interpreter } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 export const applicationErrorNamesOf = runState(() => new Set<unknown>());
 

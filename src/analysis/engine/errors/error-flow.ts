@@ -1,5 +1,5 @@
 /* Keeps the error records of a state up to date as errors are thrown, caught and passed on. */
-import { withDoubt, DoubtReason } from '../../domain/doubts.js';
+import { withDoubt, DoubtReason } from '../../domain/doubts.ts';
 import {
   has,
   newError,
@@ -9,13 +9,13 @@ import {
   withStatus,
   type ErrorRecord,
   type ErrorOrigin,
-} from '../../domain/errors.js';
-import { reachable, taintOf, type Extent } from '../../domain/reachability.js';
-import { isActive } from '../../domain/sessions.js';
-import { isWithin, entrySiteOf, type Site } from '../../domain/sites.js';
-import { throwing, type Outcome, type State } from '../../domain/state.js';
-import { changesWith, type Term, type Value } from '../../domain/values.js';
-import type { Interpreter } from '../interpreter.js';
+} from '../../domain/errors.ts';
+import { reachable, taintOf, type Extent } from '../../domain/reachability.ts';
+import { isActive } from '../../domain/sessions.ts';
+import { isWithin, entrySiteOf, type Site } from '../../domain/sites.ts';
+import { throwing, type Outcome, type State } from '../../domain/state.ts';
+import { changesWith, type Term, type Value } from '../../domain/values.ts';
+import type { Interpreter } from '../interpreter.ts';
 
 /** The bit set of the errors that the values hold. */
 export const errorsIn = (

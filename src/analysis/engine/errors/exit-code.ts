@@ -2,12 +2,12 @@
  * `process.exitCode = 1` only says how the process will end. It does not stop a server, a queue or a
  * consumer.
  */
-import type { Site } from '../../domain/sites.js';
-import { libraryNameOf, type Value } from '../../domain/values.js';
-import { find } from '../../project/references.js';
-import { behaviourOf } from '../entry-points/entry-kinds.js';
-import type { Interpreter } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import type { Site } from '../../domain/sites.ts';
+import { libraryNameOf, type Value } from '../../domain/values.ts';
+import { find } from '../../project/references.ts';
+import { behaviourOf } from '../entry-points/entry-kinds.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 export const isProcess = (value: Value): boolean => /^process:?$/.test(libraryNameOf(value) ?? '');
 

@@ -4,13 +4,13 @@
  *
  *   const producer = await (cached ??= connectProducer());
  */
-import { APPLICATION_ERROR, newError, OWN_VARIANT_MASK } from '../../domain/errors.js';
-import type { Outcome, State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import { instructionsOf, isReturnedAtOnce } from '../../ir/uses.js';
-import { stackOf, type Frame, type Interpreter, type Position } from '../interpreter.js';
-import { shouldExploreFailure } from '../limits/later-failures.js';
-import { throwApplicationError } from './error-flow.js';
+import { APPLICATION_ERROR, newError, OWN_VARIANT_MASK } from '../../domain/errors.ts';
+import type { Outcome, State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import { instructionsOf, isReturnedAtOnce } from '../../ir/uses.ts';
+import { stackOf, type Frame, type Interpreter, type Position } from '../interpreter.ts';
+import { shouldExploreFailure } from '../limits/later-failures.ts';
+import { throwApplicationError } from './error-flow.ts';
 
 /** Whether the caller of an asynchronous function keeps its promise, instead of awaiting or returning it. */
 function isPromiseKept({ closure, parent, site }: Frame): boolean {

@@ -8,15 +8,15 @@
  * on from where that code first waits. The errors of that path have a doubt, so only the checks that ask for
  * it see them.
  */
-import { DoubtReason, withDoubt } from '../../domain/doubts.js';
-import type { ErrorOrigin, ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { newMark, returning, type Outcome, type State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import { behaviourOf } from '../entry-points/entry-kinds.js';
-import type { Interpreter, Invocation } from '../interpreter.js';
-import { runState } from '../run-state.js';
-import { caughtErrors, updateOrigins } from './error-flow.js';
+import { DoubtReason, withDoubt } from '../../domain/doubts.ts';
+import type { ErrorOrigin, ErrorRecord } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { newMark, returning, type Outcome, type State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import { behaviourOf } from '../entry-points/entry-kinds.ts';
+import type { Interpreter, Invocation } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
+import { caughtErrors, updateOrigins } from './error-flow.ts';
 
 /** The running code has waited, so the handler that has started it is ahead of it. */
 const HAS_WAITED = newMark();

@@ -1,8 +1,8 @@
 /* Ends the paths on which the process exits. */
-import type { Outcome } from '../../domain/state.js';
-import { shapeOf, type Value } from '../../domain/values.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
-import { noteExit } from './late-exits.js';
+import type { Outcome } from '../../domain/state.ts';
+import { shapeOf, type Value } from '../../domain/values.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
+import { noteExit } from './late-exits.ts';
 
 export function exitProcess(
   interpreter: Interpreter,

@@ -3,15 +3,15 @@
  * value. An effect that occurs only on paths with an error is a reaction: it may recover from the failure or
  * report it.
  */
-import { joinReactions, MAX_REACTIONS, type ErrorOrigin, type Reaction } from '../../domain/errors.js';
-import { structuralValueOf } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { nameIn, type Value } from '../../domain/values.js';
-import type { Location } from '../../ir/instructions.js';
-import { caughtErrors, updateOrigins } from './error-flow.js';
-import type { Interpreter } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import { joinReactions, MAX_REACTIONS, type ErrorOrigin, type Reaction } from '../../domain/errors.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { nameIn, type Value } from '../../domain/values.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { caughtErrors, updateOrigins } from './error-flow.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 const STEPS = { call: 'unseen', store: 'stores', result: 'returns' } as const;
 

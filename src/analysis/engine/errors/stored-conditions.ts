@@ -3,12 +3,12 @@
  * `this.isBroken = error.type === 'INVALID_PRODUCER_EPOCH'`. The next call no longer has the error, so it
  * could not evaluate the test itself.
  */
-import type { Site } from '../../domain/sites.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
-import type { TermOperator } from '../../domain/term-operators.js';
-import type { Value } from '../../domain/values.js';
-import { assume } from '../conditions.js';
-import type { Interpreter } from '../interpreter.js';
+import type { Site } from '../../domain/sites.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
+import type { TermOperator } from '../../domain/term-operators.ts';
+import type { Value } from '../../domain/values.ts';
+import { assume } from '../conditions.ts';
+import type { Interpreter } from '../interpreter.ts';
 
 const BOOLEAN: ReadonlySet<TermOperator> = new Set(['!', '===', 'instanceof', 'any', 'predicate']);
 

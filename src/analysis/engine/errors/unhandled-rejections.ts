@@ -5,11 +5,11 @@
  *
  * A listener that does more than log may exit, so it changes nothing.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { successorsOf } from '../../ir/liveness.js';
-import { readSource } from '../../project/file-system.js';
-import { listenersFor, mayAnyAct, type AddedListener } from '../calls/added-listeners.js';
-import type { Interpreter } from '../interpreter.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { successorsOf } from '../../ir/liveness.ts';
+import { readSource } from '../../project/file-system.ts';
+import { listenersFor, mayAnyAct, type AddedListener } from '../calls/added-listeners.ts';
+import type { Interpreter } from '../interpreter.ts';
 
 /** The package, and the options of winston, that add a listener which exits. */
 const EXITING_LISTENERS = ['close-with-grace', 'rejectionHandlers', 'handleRejections'];

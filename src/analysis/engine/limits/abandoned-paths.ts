@@ -1,10 +1,10 @@
 /* Records the paths that the engine abandons, and why. */
-import type { Site } from '../../domain/sites.js';
-import type { Outcome, State } from '../../domain/state.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { namesBegin } from '../../selection/relevance.js';
-import type { Invocation, Limit, Interpreter, PathEnd } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import type { Site } from '../../domain/sites.ts';
+import type { Outcome, State } from '../../domain/state.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { namesBegin } from '../../selection/relevance.ts';
+import type { Invocation, Limit, Interpreter, PathEnd } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 /** @param fn - The function that the path would have executed. */
 export function noteLimit(

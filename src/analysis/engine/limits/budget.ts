@@ -2,8 +2,8 @@
  * Limits the cost of analysing one file. It is counted in steps: executed instructions, and the states, heaps
  * and error origins that joins compare.
  */
-import { CALLER_STEPS, FILE_STEPS, MIN_GRANT } from '../../coverage-limits.js';
-import type { IrFunction, IrModule } from '../../ir/instructions.js';
+import { CALLER_STEPS, FILE_STEPS, MIN_GRANT } from '../../coverage-limits.ts';
+import type { IrFunction, IrModule } from '../../ir/instructions.ts';
 
 /**
  * The linted file is an `owner` if it begins a transaction itself, and a `caller` if it calls code that does.
@@ -21,11 +21,12 @@ export class Budget {
   /** The part of `spent` that the file's own functions have taken, without top levels and wiring files. */
   spentByFunctions = 0;
 
-  constructor(
-    { functions }: IrModule,
-    readonly role: Role,
-    private readonly isInLargePackage = false,
-  ) {
+  readonly role: Role;
+  private readonly isInLargePackage: boolean;
+
+  constructor({ functions }: IrModule, role: Role, isInLargePackage = false) {
+    this.role = role;
+    this.isInLargePackage = isInLargePackage;
     for (const fn of functions) this.include(fn, FILE_STEPS.perInstruction);
   }
 

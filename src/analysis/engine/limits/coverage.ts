@@ -1,8 +1,8 @@
 /* Records what each entry point reaches, and leaves out the entry points that a run was told to skip. */
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { VariantTable } from '../../domain/variants.js';
-import type { IrFunction, Location } from '../../ir/instructions.js';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { VariantTable } from '../../domain/variants.ts';
+import type { IrFunction, Location } from '../../ir/instructions.ts';
 
 /** Why an entry point was not analysed on all its paths. */
 export type Gap =
@@ -53,15 +53,22 @@ export class Coverage {
   readonly omissions = new Map<Location, Set<EntryOmission>>();
   #current: IrFunction;
 
+  private readonly main: IrFunction;
+  private readonly isSkipped: ((at: Location) => boolean) | undefined;
+  private readonly isNeeded: ((fn: IrFunction, isRegistered: boolean) => boolean) | undefined;
+
   /**
    * @param isSkipped - Whether to leave out the entry point of the function at a location.
    * @param isNeeded - Whether an entry point has a hazard. Without it, all entry points are needed.
    */
   constructor(
-    private readonly main: IrFunction,
-    private readonly isSkipped?: (at: Location) => boolean,
-    private readonly isNeeded?: (fn: IrFunction, isRegistered: boolean) => boolean,
+    main: IrFunction,
+    isSkipped?: (at: Location) => boolean,
+    isNeeded?: (fn: IrFunction, isRegistered: boolean) => boolean,
   ) {
+    this.main = main;
+    this.isSkipped = isSkipped;
+    this.isNeeded = isNeeded;
     this.#current = main;
   }
 

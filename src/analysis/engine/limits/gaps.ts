@@ -2,11 +2,11 @@
  * Tells whether a run may have missed paths to some code. Each entry point has its own record of that, so a
  * costly `relay()` withholds no report or fix in a `start()` that it never calls.
  */
-import { oncePer } from '../../../support/memoize.js';
-import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { relevanceOf } from '../../selection/relevance.js';
-import type { Gap } from './coverage.js';
-import type { Interpreter } from '../interpreter.js';
+import { oncePer } from '../../../support/memoize.ts';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { relevanceOf } from '../../selection/relevance.ts';
+import type { Gap } from './coverage.ts';
+import type { Interpreter } from '../interpreter.ts';
 
 type Span = Pick<Location, 'file' | 'start' | 'end'>;
 

@@ -3,14 +3,14 @@
  * next iteration. Among the paths that drop their errors at the same site, with the same typestate and shared
  * state, only the first explores failures that were already explored.
  */
-import type { ErrorRecord } from '../../domain/errors.js';
-import { sharedContents } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { VariantTable } from '../../domain/variants.js';
-import type { Interpreter } from '../interpreter.js';
-import { Stage } from '../pruning/pruning.js';
-import { runState } from '../run-state.js';
+import type { ErrorRecord } from '../../domain/errors.ts';
+import { sharedContents } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { VariantTable } from '../../domain/variants.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { Stage } from '../pruning/pruning.ts';
+import { runState } from '../run-state.ts';
 
 /** In how many contexts (its site, with the path's earlier errors) a costly entry point fails one call. */
 const MAX_FAILING_CONTEXTS = 3;

@@ -1,13 +1,13 @@
 /* Property keys, and reading a property whose key is not a constant. */
-import { MAX_ROWS } from '../../coverage-limits.js';
-import { heapObject, type HeapObject } from '../../domain/heap.js';
-import type { Outcome, State } from '../../domain/state.js';
-import { Flag, shapeOf, type Value } from '../../domain/values.js';
-import { allocate, elementsOf } from '../collections/collections.js';
-import { invalidate } from '../errors/error-flow.js';
-import type { Interpreter, Position } from '../interpreter.js';
-import { isTableCode, resolveTable } from '../tables/tables.js';
-import { forkOver } from './variables.js';
+import { MAX_ROWS } from '../../coverage-limits.ts';
+import { heapObject, type HeapObject } from '../../domain/heap.ts';
+import type { Outcome, State } from '../../domain/state.ts';
+import { Flag, shapeOf, type Value } from '../../domain/values.ts';
+import { allocate, elementsOf } from '../collections/collections.ts';
+import { invalidate } from '../errors/error-flow.ts';
+import type { Interpreter, Position } from '../interpreter.ts';
+import { isTableCode, resolveTable } from '../tables/tables.ts';
+import { forkOver } from './variables.ts';
 
 /**
  * The name under which a key is stored. An unknown key is named by its id in brackets, such as `[17]`, so

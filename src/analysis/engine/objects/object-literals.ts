@@ -1,11 +1,11 @@
 /* The objects of literals, and the unknown values that are spread into them. */
-import { heapObject, type HeapObject } from '../../domain/heap.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { Location } from '../../ir/instructions.js';
-import { fieldFor, nameOf } from './keys.js';
-import type { Interpreter, Position } from '../interpreter.js';
-import { mayBeOutcome, overridesBy, presetsIn, type Overwrite } from './overrides.js';
+import { heapObject, type HeapObject } from '../../domain/heap.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { fieldFor, nameOf } from './keys.ts';
+import type { Interpreter, Position } from '../interpreter.ts';
+import { mayBeOutcome, overridesBy, presetsIn, type Overwrite } from './overrides.ts';
 
 export interface PropertyValue {
   readonly at: Location;
@@ -23,11 +23,15 @@ class Literal {
   readonly #presets = new Set<string>();
   #isOpen = false;
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly state: State,
-    private readonly position: Position,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly state: State;
+  private readonly position: Position;
+
+  constructor(interpreter: Interpreter, state: State, position: Position) {
+    this.interpreter = interpreter;
+    this.state = state;
+    this.position = position;
+  }
 
   addProperty(key: Value, value: Value, at: Location): void {
     if (key.kind === 'term') this.#noteOverrides({ key }); // as in `{ limit: 1, [name]: value }`

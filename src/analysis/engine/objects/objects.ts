@@ -1,10 +1,10 @@
 /* Reads and writes the properties of objects. */
-import { sideTable } from '../../../support/side-table.js';
-import { Status } from '../../domain/errors.js';
-import { emptied, heapObject, withField, type HeapObject } from '../../domain/heap.js';
-import { hasCyclicChain, objectsInChainOf, prototypeChainOf } from '../../domain/prototypes.js';
-import { encloses, type Site } from '../../domain/sites.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
+import { sideTable } from '../../../support/side-table.ts';
+import { Status } from '../../domain/errors.ts';
+import { emptied, heapObject, withField, type HeapObject } from '../../domain/heap.ts';
+import { hasCyclicChain, objectsInChainOf, prototypeChainOf } from '../../domain/prototypes.ts';
+import { encloses, type Site } from '../../domain/sites.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
 import {
   isErrorPath,
   isNullish,
@@ -16,11 +16,11 @@ import {
   type Shape,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { attach, isLocals } from '../entry-points/attached.js';
-import { append, elementsOf, sizeOf } from '../collections/collections.js';
-import { errorsIn, isInHandler, mark } from '../errors/error-flow.js';
+} from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { attach, isLocals } from '../entry-points/attached.ts';
+import { append, elementsOf, sizeOf } from '../collections/collections.ts';
+import { errorsIn, isInHandler, mark } from '../errors/error-flow.ts';
 import {
   fieldFor,
   getterField,
@@ -29,24 +29,24 @@ import {
   loadComputed,
   nameOf,
   setterField,
-} from './keys.js';
-import { endPath, ignoresTypeErrorAt } from '../limits/abandoned-paths.js';
-import { readByError, rowsFor, selectsAny } from '../tables/look-ups.js';
-import { noteExitCode } from '../errors/exit-code.js';
-import type { Interpreter, Position } from '../interpreter.js';
-import { spreadWith } from './object-literals.js';
-import { overrideFields, overrideOf } from './overrides.js';
-import { overrideThrows, overridesOfPlaceholder } from './placeholders.js';
-import { noteRemoval } from '../collections/queues.js';
-import { noteSharedAssignment } from '../self-clearing-promises.js';
-import { memberShape } from './shapes.js';
-import { initialValues, publish } from '../shared-state.js';
-import { isConstantColumn } from '../tables/tables.js';
-import { closureIn, forkOver, onSharedStore, releaseUnknownProducer } from './variables.js';
-import { noteUnknownExport } from '../packages/unread-packages.js';
-import { noteApplicationErrorName } from '../errors/application-error-names.js';
-import type { TermOperator } from '../../domain/term-operators.js';
-import { runState } from '../run-state.js';
+} from './keys.ts';
+import { endPath, ignoresTypeErrorAt } from '../limits/abandoned-paths.ts';
+import { readByError, rowsFor, selectsAny } from '../tables/look-ups.ts';
+import { noteExitCode } from '../errors/exit-code.ts';
+import type { Interpreter, Position } from '../interpreter.ts';
+import { spreadWith } from './object-literals.ts';
+import { overrideFields, overrideOf } from './overrides.ts';
+import { overrideThrows, overridesOfPlaceholder } from './placeholders.ts';
+import { noteRemoval } from '../collections/queues.ts';
+import { noteSharedAssignment } from '../self-clearing-promises.ts';
+import { memberShape } from './shapes.ts';
+import { initialValues, publish } from '../shared-state.ts';
+import { isConstantColumn } from '../tables/tables.ts';
+import { closureIn, forkOver, onSharedStore, releaseUnknownProducer } from './variables.ts';
+import { noteUnknownExport } from '../packages/unread-packages.ts';
+import { noteApplicationErrorName } from '../errors/application-error-names.ts';
+import type { TermOperator } from '../../domain/term-operators.ts';
+import { runState } from '../run-state.ts';
 
 const instances = runState(() => new Map<Value, Value>());
 

@@ -8,13 +8,13 @@
  * The object keeps each field as it is written, so two sends of `{ topic, ...rest }` have the same records.
  * `HeapObject.overrides` has the unknown value that the program gets when it reads such a field.
  */
-import { heapObject, withOverrides, type HeapObject } from '../../domain/heap.js';
-import { isJoined } from '../../domain/join.js';
-import { structuralValueOf, isKeptInJoin, reachable } from '../../domain/reachability.js';
-import { prototypeChainOf } from '../../domain/prototypes.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { TermOperator } from '../../domain/term-operators.js';
+import { heapObject, withOverrides, type HeapObject } from '../../domain/heap.ts';
+import { isJoined } from '../../domain/join.ts';
+import { structuralValueOf, isKeptInJoin, reachable } from '../../domain/reachability.ts';
+import { prototypeChainOf } from '../../domain/prototypes.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { TermOperator } from '../../domain/term-operators.ts';
 import {
   Flag,
   hasFlag,
@@ -26,11 +26,11 @@ import {
   union,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import { instructionsOf, isReturnedAt } from '../../ir/uses.js';
-import { isComputed } from './keys.js';
-import type { Frame, Interpreter, Position } from '../interpreter.js';
-import { runState } from '../run-state.js';
+} from '../../domain/values.ts';
+import { instructionsOf, isReturnedAt } from '../../ir/uses.ts';
+import { isComputed } from './keys.ts';
+import type { Frame, Interpreter, Position } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 /** Data that is written over an object: all the fields of `spread`, or one field under `key`. */
 export type Overwrite = { readonly spread: Value } | { readonly key: Value };

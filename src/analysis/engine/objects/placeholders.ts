@@ -1,11 +1,11 @@
 /* Recognises a method that stands for an abstract one, as `read() { throw new Error('Override'); }` does. */
-import { encloses } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
-import type { Block, IrFunction } from '../../ir/instructions.js';
-import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
-import { nodesOf, References, type Node } from '../../project/references.js';
-import type { Project } from '../../selection/project.js';
-import { declaredFunctions, type ProjectFunction } from '../calls/mentioned-code.js';
+import { encloses } from '../../domain/sites.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Block, IrFunction } from '../../ir/instructions.ts';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
+import { nodesOf, References, type Node } from '../../project/references.ts';
+import type { Project } from '../../selection/project.ts';
+import { declaredFunctions, type ProjectFunction } from '../calls/mentioned-code.ts';
 
 /** Whether a function does nothing but throw a new error. `onError(error) { throw error; }` really runs. */
 const onlyThrows = (fn: IrFunction): boolean =>

@@ -2,15 +2,15 @@
  * Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes
  * matter to the analysis.
  */
-import { looksLikeLoggerType } from '../../name-guesses/logging.js';
-import { State } from '../../domain/state.js';
-import type { LazyShape, Shape } from '../../domain/values.js';
-import type { Import, IrModule } from '../../ir/instructions.js';
-import { neverReturnsWith, type TypeExpression } from '../../ir/type-expression.js';
-import { isInstalledDeclaration } from '../../project/installed/installed-wrappers.js';
-import { isEsModule, type Export } from '../../project/project.js';
-import type { Interpreter } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import { looksLikeLoggerType } from '../../name-guesses/logging.ts';
+import { State } from '../../domain/state.ts';
+import type { LazyShape, Shape } from '../../domain/values.ts';
+import type { Import, IrModule } from '../../ir/instructions.ts';
+import { neverReturnsWith, type TypeExpression } from '../../ir/type-expression.ts';
+import { isInstalledDeclaration } from '../../project/installed/installed-wrappers.ts';
+import { isEsModule, type Export } from '../../project/project.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 /** The generic types that are treated as a list of their elements or values. */
 const LISTS: ReadonlySet<string> = new Set([

@@ -1,17 +1,17 @@
 /* Reads and writes captured variables, which live in heap cells. */
-import { cell } from '../../domain/heap.js';
-import { Iteration, type Site } from '../../domain/sites.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
-import { Flag, ownersOf, shapeOf, constantTextOf, type Shape, type Value } from '../../domain/values.js';
-import type { IrFunction, Variable } from '../../ir/instructions.js';
-import { UNROLLING } from '../collections/collections.js';
-import { errorsIn, surface } from '../errors/error-flow.js';
-import type { Frame, Interpreter, Position, SharedTarget } from '../interpreter.js';
-import { isRemovalOnSuccess } from '../collections/queues.js';
-import { noteEffect } from '../errors/reactions.js';
-import { noteSharedAssignment } from '../self-clearing-promises.js';
-import { resolveType } from './shapes.js';
-import { initialValues, publish } from '../shared-state.js';
+import { cell } from '../../domain/heap.ts';
+import { Iteration, type Site } from '../../domain/sites.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
+import { Flag, ownersOf, shapeOf, constantTextOf, type Shape, type Value } from '../../domain/values.ts';
+import type { IrFunction, Variable } from '../../ir/instructions.ts';
+import { UNROLLING } from '../collections/collections.ts';
+import { errorsIn, surface } from '../errors/error-flow.ts';
+import type { Frame, Interpreter, Position, SharedTarget } from '../interpreter.ts';
+import { isRemovalOnSuccess } from '../collections/queues.ts';
+import { noteEffect } from '../errors/reactions.ts';
+import { noteSharedAssignment } from '../self-clearing-promises.ts';
+import { resolveType } from './shapes.ts';
+import { initialValues, publish } from '../shared-state.ts';
 
 export const cellOf = (interpreter: Interpreter, scope: Site, variable: Variable): Value =>
   interpreter.values.ref(scope.child(variable, scope.at));

@@ -2,16 +2,16 @@
  * Records where an installed package passes an error that it has caught to a function of the project: a
  * callback such as `onError`, or an override. That function then decides whether the error is swallowed.
  */
-import type { ErrorOrigin } from '../../domain/errors.js';
-import { reachable } from '../../domain/reachability.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
-import { isModelCode } from '../../project/project.js';
-import { errorsIn } from '../errors/error-flow.js';
-import { writtenPath } from '../calls/logger-calls.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
-import { projectCallOf } from './package-calls.js';
-import { runState } from '../run-state.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import { reachable } from '../../domain/reachability.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { Value } from '../../domain/values.ts';
+import { isModelCode } from '../../project/project.ts';
+import { errorsIn } from '../errors/error-flow.ts';
+import { writtenPath } from '../calls/logger-calls.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
+import { projectCallOf } from './package-calls.ts';
+import { runState } from '../run-state.ts';
 
 interface HookCall {
   /** The error that the hook gets, with the package's handler. */

@@ -1,12 +1,12 @@
 /* Calls from the project into an installed package. */
-import type { Site } from '../../domain/sites.js';
-import type { Outcome } from '../../domain/state.js';
-import type { Closure, Value } from '../../domain/values.js';
-import { packageNameOf } from '../../project/installed/installed-paths.js';
-import { isModelCode, type ProjectModules } from '../../project/project.js';
-import { typeErrorsOf } from '../limits/abandoned-paths.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
-import { callUnknown } from '../calls/unknown-calls.js';
+import type { Site } from '../../domain/sites.ts';
+import type { Outcome } from '../../domain/state.ts';
+import type { Closure, Value } from '../../domain/values.ts';
+import { packageNameOf } from '../../project/installed/installed-paths.ts';
+import { isModelCode, type ProjectModules } from '../../project/project.ts';
+import { typeErrorsOf } from '../limits/abandoned-paths.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
+import { callUnknown } from '../calls/unknown-calls.ts';
 
 /** The last site in the project's own code on the way to a site. */
 export const projectCallOf = (project: ProjectModules, site: Site | undefined): Site | undefined =>

@@ -5,10 +5,10 @@
  *
  * For example, an import must have a value, and `__decorate(…, Bus.prototype, 'send')` must replace `send`.
  */
-import { mentionsProducer } from '../../name-guesses/kafka.js';
-import { contentsOf } from '../../domain/heap.js';
-import { reachable } from '../../domain/reachability.js';
-import type { Outcome, State } from '../../domain/state.js';
+import { mentionsProducer } from '../../name-guesses/kafka.ts';
+import { contentsOf } from '../../domain/heap.ts';
+import { reachable } from '../../domain/reachability.ts';
+import type { Outcome, State } from '../../domain/state.ts';
 import {
   fieldNameOf,
   ownersOf,
@@ -16,13 +16,13 @@ import {
   constantTextOf,
   type Closure,
   type Value,
-} from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { hasConstantKeys } from '../objects/keys.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
-import { isClassified } from '../calls/results.js';
-import { isPackageSetUp } from '../tables/tables.js';
-import { runState } from '../run-state.js';
+} from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { hasConstantKeys } from '../objects/keys.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
+import { isClassified } from '../calls/results.ts';
+import { isPackageSetUp } from '../tables/tables.ts';
+import { runState } from '../run-state.ts';
 
 interface Export {
   readonly file: string;

@@ -1,9 +1,9 @@
 /* Prunes the states that meet at one point of a function, once the run is costly. */
-import { has, Status } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Interpreter } from '../interpreter.js';
-import { Stage } from './pruning.js';
+import { has, Status } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { Stage } from './pruning.ts';
 import {
   controlOutlinesOf,
   hasFailedCommit,
@@ -11,7 +11,7 @@ import {
   needsNoRecovery,
   outlinesOf,
   SeenTraits,
-} from './traits.js';
+} from './traits.ts';
 
 /** Fewer states than this are all kept. */
 const MIN_STATES_TO_PRUNE = 3;

@@ -13,24 +13,24 @@
  *
  * A function that has used up its whole budget is given up: every further call is skipped or dropped.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { COSTLY_STEPS } from '../../coverage-limits.js';
-import { entrySiteOf } from '../../domain/sites.js';
-import type { Outcome, State } from '../../domain/state.js';
-import type { Closure } from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { allInstructionsOf } from '../../ir/uses.js';
-import { mayEscalate } from '../calls/escalation.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { COSTLY_STEPS } from '../../coverage-limits.ts';
+import { entrySiteOf } from '../../domain/sites.ts';
+import type { Outcome, State } from '../../domain/state.ts';
+import type { Closure } from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { allInstructionsOf } from '../../ir/uses.ts';
+import { mayEscalate } from '../calls/escalation.ts';
 import {
   callUnknown,
   receivesTrackedValue,
   returnsTrackedValue,
   wrapsOperation,
-} from '../calls/unknown-calls.js';
-import { passesDependency } from '../entry-points/dependencies.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
-import { Stage, type CallStatistics } from './pruning.js';
-import { hasFailedCommit, hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.js';
+} from '../calls/unknown-calls.ts';
+import { passesDependency } from '../entry-points/dependencies.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
+import { Stage, type CallStatistics } from './pruning.ts';
+import { hasFailedCommit, hasOpenTransaction, needsNoRecovery, outlinesOf, SeenTraits } from './traits.ts';
 
 /** A function that takes fewer steps may be a guard such as `isHealthy()`, and is always executed. */
 const CHEAP_CALL = 60;

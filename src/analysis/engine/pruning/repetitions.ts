@@ -1,11 +1,11 @@
 /* Prunes a costly loop or recursion: a state starts another iteration only if it has a new trait. */
-import { COSTLY_STEPS } from '../../coverage-limits.js';
-import { isActive } from '../../domain/sessions.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isModelCode } from '../../project/project.js';
-import type { Interpreter } from '../interpreter.js';
-import { outlinesConstant, outlinesOf, SeenTraits, type Locals } from './traits.js';
+import { COSTLY_STEPS } from '../../coverage-limits.ts';
+import { isActive } from '../../domain/sessions.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { isModelCode } from '../../project/project.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { outlinesConstant, outlinesOf, SeenTraits, type Locals } from './traits.ts';
 
 /** How the previous iteration has ended, if with an error of the client or with a commit. */
 function previousEndOf({ errors, sessions }: State): 'failure' | 'commit' | undefined {
@@ -23,11 +23,15 @@ export class LoopRun {
   /** The outlines of the constants with which the first iteration has started. */
   #firstConstants: readonly string[] | undefined;
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly site: Site,
-    private readonly firstStep = interpreter.pruning.steps,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly site: Site;
+  private readonly firstStep;
+
+  constructor(interpreter: Interpreter, site: Site, firstStep = interpreter.pruning.steps) {
+    this.interpreter = interpreter;
+    this.site = site;
+    this.firstStep = firstStep;
+  }
 
   #record(state: State, locals: Locals): { isNew: boolean; exploresFailures: boolean } {
     const outlines = outlinesOf(this.interpreter, state, locals);

@@ -9,13 +9,13 @@
  * Traits are strings. That of a variable is its outline, which has the form `place:value`. For example,
  * `r3:0` says that register 3 is zero, and `.status:?` that a field `status` is unknown.
  */
-import { has, Status } from '../../domain/errors.js';
-import type { HeapObject } from '../../domain/heap.js';
-import { isKeptInJoin } from '../../domain/reachability.js';
-import type { Session } from '../../domain/sessions.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { Interpreter } from '../interpreter.js';
+import { has, Status } from '../../domain/errors.ts';
+import type { HeapObject } from '../../domain/heap.ts';
+import { isKeptInJoin } from '../../domain/reachability.ts';
+import type { Session } from '../../domain/sessions.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Interpreter } from '../interpreter.ts';
 
 /** The statuses that say how far a recovery has got. */
 const RECOVERY_STATUSES = Status.Caught | Status.ClosedOrReplaced | Status.Replaced | Status.Restarted;

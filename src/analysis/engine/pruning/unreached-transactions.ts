@@ -9,11 +9,11 @@
  * The dropped states without a failure are therefore kept aside. They are resumed if their function ends
  * without having reached such a call.
  */
-import { oncePer } from '../../../support/memoize.js';
-import type { State } from '../../domain/state.js';
-import type { Block, Instruction, IrFunction } from '../../ir/instructions.js';
-import { BEGIN_METHODS, CLIENT_METHODS } from '../../selection/relevance.js';
-import type { Interpreter } from '../interpreter.js';
+import { oncePer } from '../../../support/memoize.ts';
+import type { State } from '../../domain/state.ts';
+import type { Block, Instruction, IrFunction } from '../../ir/instructions.ts';
+import { BEGIN_METHODS, CLIENT_METHODS } from '../../selection/relevance.ts';
+import type { Interpreter } from '../interpreter.ts';
 
 /** For how many steps resumed states escape pruning. The limit is for a begin that no path can reach. */
 const MAX_RESUMED_STEPS = 20_000;
@@ -42,10 +42,13 @@ export class UnreachedTransactions {
   /** The step until which such states are not dropped. Zero if none has been resumed yet. */
   #resumedUntil = 0;
 
-  private constructor(
-    private readonly interpreter: Interpreter,
-    private readonly unreached: Set<Block>,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly unreached: Set<Block>;
+
+  private constructor(interpreter: Interpreter, unreached: Set<Block>) {
+    this.interpreter = interpreter;
+    this.unreached = unreached;
+  }
 
   /** Undefined if the function has no transaction left to reach, or the run does not look for one. */
   static in(interpreter: Interpreter, fn: IrFunction): UnreachedTransactions | undefined {

@@ -2,9 +2,9 @@
  * routing-controllers and tsoa mount their controllers themselves, as in `RegisterRoutes(app)`. So any
  * middleware in the package may run before a controller, and may let one request pass at a time.
  */
-import type { Entry, Interpreter } from '../interpreter.js';
-import { layersOf } from './applications.js';
-import { searchOtherFiles } from './handler-search.js';
+import type { Entry, Interpreter } from '../interpreter.ts';
+import { layersOf } from './applications.ts';
+import { searchOtherFiles } from './handler-search.ts';
 
 /** Whether a file has a `@Middleware()` class with a `use` method. It counts as unknown middleware. */
 function hasMiddlewareClass(interpreter: Interpreter, file: string): boolean {

@@ -2,12 +2,12 @@
  * Finds the error handlers and the middleware that other files of the package register. Those files run once,
  * without failures or findings, and only after some route has failed.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { runForValues } from '../entry-points/invoke.js';
-import type { Interpreter } from '../interpreter.js';
-import { nestHandlersIn, type NestHandler } from './nest-handlers.js';
-import { runErrorPlugins } from './plugins.js';
-import { Wiring } from '../entry-points/wiring.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { runForValues } from '../entry-points/invoke.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { nestHandlersIn, type NestHandler } from './nest-handlers.ts';
+import { runErrorPlugins } from './plugins.ts';
+import { Wiring } from '../entry-points/wiring.ts';
 
 /**
  * Runs the other files, which adds their layers and hooks. Returns NestJS's handlers, which no call

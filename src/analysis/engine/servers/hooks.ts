@@ -5,15 +5,15 @@
  *   app.addHook('preHandler', async () => { await mutex.acquire(); });
  *   app.addHook('onResponse', async () => mutex.release());
  */
-import { reachable } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import { State } from '../../domain/state.js';
-import { isCallable, libraryNameOf, type Value } from '../../domain/values.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { outerCall, type Interpreter } from '../interpreter.js';
-import { awaitValue } from '../promises.js';
-import { publish } from '../shared-state.js';
-import { runState } from '../run-state.js';
+import { reachable } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import { State } from '../../domain/state.ts';
+import { isCallable, libraryNameOf, type Value } from '../../domain/values.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { outerCall, type Interpreter } from '../interpreter.ts';
+import { awaitValue } from '../promises.ts';
+import { publish } from '../shared-state.ts';
+import { runState } from '../run-state.ts';
 
 export interface Hook {
   readonly name: string;

@@ -2,19 +2,19 @@
  * Runs a route's middleware. In the first call, only the marks that the state has when it calls `next` are
  * kept. In the call that follows a failure, the whole state is.
  */
-import { onceByKey, oncePer } from '../../../support/memoize.js';
-import { cell } from '../../domain/heap.js';
-import { looksLikeLockHandover } from '../../name-guesses/locks.js';
-import { Site } from '../../domain/sites.js';
-import { State } from '../../domain/state.js';
-import { isCallable, libraryNameOf, isNullish, type Value } from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { isOtherScope, layersAround, type Layer } from './applications.js';
-import { addedHooksOf, isPromiseHook, stateAfterHook, type Hook } from './hooks.js';
-import { outerCall, type Entry, type Interpreter, type Native } from '../interpreter.js';
-import { publish } from '../shared-state.js';
-import { unwrap, wrappersIn } from './wrapped-handlers.js';
-import { runState } from '../run-state.js';
+import { onceByKey, oncePer } from '../../../support/memoize.ts';
+import { cell } from '../../domain/heap.ts';
+import { looksLikeLockHandover } from '../../name-guesses/locks.ts';
+import { Site } from '../../domain/sites.ts';
+import { State } from '../../domain/state.ts';
+import { isCallable, libraryNameOf, isNullish, type Value } from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { isOtherScope, layersAround, type Layer } from './applications.ts';
+import { addedHooksOf, isPromiseHook, stateAfterHook, type Hook } from './hooks.ts';
+import { outerCall, type Entry, type Interpreter, type Native } from '../interpreter.ts';
+import { publish } from '../shared-state.ts';
+import { unwrap, wrappersIn } from './wrapped-handlers.ts';
+import { runState } from '../run-state.ts';
 
 /**
  * Resolves a middleware value to its function. In `app.use(createAuth())` the imported factory was not

@@ -2,12 +2,12 @@
  * Fastify's plugins. `app.register(async (scope) => { … })` makes a scope that inherits the error handler of
  * `app`, and whose own handler covers only the routes inside it.
  */
-import { State } from '../../domain/state.js';
-import { ownersOf, type Closure, type Value } from '../../domain/values.js';
-import type { Interpreter } from '../interpreter.js';
-import { publish } from '../shared-state.js';
-import { unwrap } from './wrapped-handlers.js';
-import { runState } from '../run-state.js';
+import { State } from '../../domain/state.ts';
+import { ownersOf, type Closure, type Value } from '../../domain/values.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { publish } from '../shared-state.ts';
+import { unwrap } from './wrapped-handlers.ts';
+import { runState } from '../run-state.ts';
 
 /** The application or scope that registers each plugin. */
 const pluginsOf = runState(() => new Map<Value, Value>());

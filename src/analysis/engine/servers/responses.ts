@@ -1,13 +1,13 @@
 /* The methods of a request's context or reply that raise an error instead of answering. */
-import { prototypeChainOf } from '../../domain/prototypes.js';
-import type { Site } from '../../domain/sites.js';
-import { throwing, type Outcome, type State } from '../../domain/state.js';
-import { fieldNameOf, libraryNameOf, type Term, type Value } from '../../domain/values.js';
-import { declaredRange } from '../../project/resolution/project-root.js';
-import type { Route } from './applications.js';
-import { errorsIn, onThrow } from '../errors/error-flow.js';
-import { isArgument } from '../entry-points/invoke.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
+import { prototypeChainOf } from '../../domain/prototypes.ts';
+import type { Site } from '../../domain/sites.ts';
+import { throwing, type Outcome, type State } from '../../domain/state.ts';
+import { fieldNameOf, libraryNameOf, type Term, type Value } from '../../domain/values.ts';
+import { declaredRange } from '../../project/resolution/project-root.ts';
+import type { Route } from './applications.ts';
+import { errorsIn, onThrow } from '../errors/error-flow.ts';
+import { isArgument } from '../entry-points/invoke.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
 
 /** Whether a value is an error, as opposed to a description of one such as `{ message: error.message }`. */
 export function isErrorObject(state: State, value: Value): boolean {

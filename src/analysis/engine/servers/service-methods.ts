@@ -1,11 +1,11 @@
 /* The handlers of a gRPC service: `server.addService(definition, { placeOrder })`. */
-import { encloses } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { functionsIn } from '../calls/reached-code.js';
-import type { Interpreter } from '../interpreter.js';
+import { encloses } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { functionsIn } from '../calls/reached-code.ts';
+import type { Interpreter } from '../interpreter.ts';
 
 /** Whether a function mentions a method of the implementation. `db.create()` is another object's. */
 function usesMethod(interpreter: Interpreter, { names, at }: IrFunction, name: string): boolean {

@@ -2,11 +2,11 @@
  * A library's wrapper around a route, a middleware or a plugin, such as `asyncHandler(route)` or
  * `createMiddleware(guard)`. If a server gets its result, the wrapper is assumed to call the function.
  */
-import type { State } from '../../domain/state.js';
-import { isCallable, libraryNameOf, untyped, type Value } from '../../domain/values.js';
-import type { Invocation, Interpreter } from '../interpreter.js';
-import { publish } from '../shared-state.js';
-import { runState } from '../run-state.js';
+import type { State } from '../../domain/state.ts';
+import { isCallable, libraryNameOf, untyped, type Value } from '../../domain/values.ts';
+import type { Invocation, Interpreter } from '../interpreter.ts';
+import { publish } from '../shared-state.ts';
+import { runState } from '../run-state.ts';
 
 /** Middleware whose callback computes its options or its output, as in `cors(optionsFor)`. */
 const TAKES_OPTIONS = /^(?:cors|morgan|koa-logger|hono\/logger):/;

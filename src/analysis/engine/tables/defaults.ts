@@ -2,14 +2,14 @@
  * Finds where a classifier supplies its default, such as the right side of
  * `TABLE[error.code] ?? 'abortable'`. Only the trace uses it.
  */
-import { has, Status, type ErrorOrigin } from '../../domain/errors.js';
-import { isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { isImportedConstant, isNullish, type Value } from '../../domain/values.js';
-import type { InstructionOf } from '../../ir/instructions.js';
-import { isModelCode } from '../../project/project.js';
-import { errorsWhere, updateOrigins } from '../errors/error-flow.js';
-import type { Frame, Interpreter } from '../interpreter.js';
+import { has, Status, type ErrorOrigin } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { isImportedConstant, isNullish, type Value } from '../../domain/values.ts';
+import type { InstructionOf } from '../../ir/instructions.ts';
+import { isModelCode } from '../../project/project.ts';
+import { errorsWhere, updateOrigins } from '../errors/error-flow.ts';
+import type { Frame, Interpreter } from '../interpreter.ts';
 
 /**
  * Records `site` as the place of the default for each error whose last test was false and has no default yet.

@@ -1,19 +1,19 @@
 /*
  * Looks up a key that is made from an error, as in `TABLE[error.code]`. Each row becomes a test of the error.
  */
-import { joinChoices } from '../../domain/errors.js';
-import { contentsOf } from '../../domain/heap.js';
-import type { Site } from '../../domain/sites.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
-import { Flag, hasFlag, isErrorPath, nameIn, type Value } from '../../domain/values.js';
-import { assume } from '../conditions.js';
-import { updateOrigins } from '../errors/error-flow.js';
-import { isComputed, isOversizedKey } from '../objects/keys.js';
-import { noteOversizedTable } from '../limits/abandoned-paths.js';
-import type { Interpreter } from '../interpreter.js';
-import { equals, isMissing } from '../operators.js';
-import { asErrorClass } from '../calls/results.js';
-import { noteRows } from './tables.js';
+import { joinChoices } from '../../domain/errors.ts';
+import { contentsOf } from '../../domain/heap.ts';
+import type { Site } from '../../domain/sites.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
+import { Flag, hasFlag, isErrorPath, nameIn, type Value } from '../../domain/values.ts';
+import { assume } from '../conditions.ts';
+import { updateOrigins } from '../errors/error-flow.ts';
+import { isComputed, isOversizedKey } from '../objects/keys.ts';
+import { noteOversizedTable } from '../limits/abandoned-paths.ts';
+import type { Interpreter } from '../interpreter.ts';
+import { equals, isMissing } from '../operators.ts';
+import { asErrorClass } from '../calls/results.ts';
+import { noteRows } from './tables.ts';
 
 export interface LookUpRow {
   /** Whether the error selects this row. */

@@ -5,19 +5,19 @@
  * Beyond the limit on rows, a flagged unknown value stands for the table. The limit is reported only if an
  * error is tested against that value.
  */
-import { MAX_ROWS } from '../../coverage-limits.js';
-import { isKeptInJoin } from '../../domain/reachability.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Cursor, Value } from '../../domain/values.js';
-import type { Block, Instruction } from '../../ir/instructions.js';
-import type { Loop } from '../../ir/loop-shapes.js';
-import { isModelCode } from '../../project/project.js';
-import { MAX_UNROLLED, oversized, pairsOf } from '../collections/collections.js';
-import { stackOf, type Frame, type Interpreter, type Position, type RowIteration } from '../interpreter.js';
-import { holdsError, isTable, noteRows, resolveTable } from './tables.js';
-import { isRelevant } from '../calls/relevant-calls.js';
-import { cellOf } from '../objects/variables.js';
+import { MAX_ROWS } from '../../coverage-limits.ts';
+import { isKeptInJoin } from '../../domain/reachability.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Cursor, Value } from '../../domain/values.ts';
+import type { Block, Instruction } from '../../ir/instructions.ts';
+import type { Loop } from '../../ir/loop-shapes.ts';
+import { isModelCode } from '../../project/project.ts';
+import { MAX_UNROLLED, oversized, pairsOf } from '../collections/collections.ts';
+import { stackOf, type Frame, type Interpreter, type Position, type RowIteration } from '../interpreter.ts';
+import { holdsError, isTable, noteRows, resolveTable } from './tables.ts';
+import { isRelevant } from '../calls/relevant-calls.ts';
+import { cellOf } from '../objects/variables.ts';
 
 /** What a long loop and those inside it may spend: a number of steps, and a share of those that are left. */
 const ALLOWANCE = { steps: 20_000, share: 1 / 3 };
@@ -51,11 +51,15 @@ export class TableLoops {
   /** By loop and table. A loop with an index has one plan, under `undefined`. */
   readonly #plans = new Map<Loop, Map<Value | undefined, Plan | undefined>>();
 
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly frame: Frame,
-    private readonly loops: ReadonlyMap<Block, readonly Loop[]>,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly frame: Frame;
+  private readonly loops: ReadonlyMap<Block, readonly Loop[]>;
+
+  constructor(interpreter: Interpreter, frame: Frame, loops: ReadonlyMap<Block, readonly Loop[]>) {
+    this.interpreter = interpreter;
+    this.frame = frame;
+    this.loops = loops;
+  }
 
   /** Whether a loop neither waits nor may perform an operation. */
   #onlyComputes({ instructions }: Loop): boolean {

@@ -1,15 +1,15 @@
 /* Recognises constant tables, and the code that builds them or searches them for an error. */
-import { oncePer } from '../../../support/memoize.js';
-import { contentsOf, type HeapObject } from '../../domain/heap.js';
-import { reachable } from '../../domain/reachability.js';
-import { isWithin } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { libraryNameOf, ownersOf, freshTermsOf, shapeOf, type Value } from '../../domain/values.js';
-import type { IrFunction, Operand } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { errorsIn } from '../errors/error-flow.js';
-import type { Invocation, Interpreter, Position } from '../interpreter.js';
-import { runState } from '../run-state.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { contentsOf, type HeapObject } from '../../domain/heap.ts';
+import { reachable } from '../../domain/reachability.ts';
+import { isWithin } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { libraryNameOf, ownersOf, freshTermsOf, shapeOf, type Value } from '../../domain/values.ts';
+import type { IrFunction, Operand } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { errorsIn } from '../errors/error-flow.ts';
+import type { Invocation, Interpreter, Position } from '../interpreter.ts';
+import { runState } from '../run-state.ts';
 
 /** Whether a value depends on the input or on a transaction. */
 const isVarying = (value: Value): boolean =>

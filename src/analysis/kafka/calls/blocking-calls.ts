@@ -2,12 +2,12 @@
  * Tells whether a call without `await` blocks, with the Java client's API. Java's own methods do, and so do
  * those of some bindings. A port may return promises instead, and the `await` is then missing.
  */
-import { JAVA_METHODS } from '../../../clients/java-methods.js';
-import { nameIn, shapeOf, untyped } from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
-import type { ClientCall } from '../events.js';
-import { methodOf } from '../recognition/own-methods.js';
+import { JAVA_METHODS } from '../../../clients/java-methods.ts';
+import { nameIn, shapeOf, untyped } from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
+import type { ClientCall } from '../events.ts';
+import { methodOf } from '../recognition/own-methods.ts';
 
 /** Whether the declaration of a method says that it returns a promise. Undefined if there is none. */
 function declaresPromise({ name, receiver, invocation }: ClientCall): boolean | undefined {

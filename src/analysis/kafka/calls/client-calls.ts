@@ -1,25 +1,25 @@
 /* Takes each call of a client's method, and runs it as an operation of a transaction or as another method. */
-import { profileOf, type ClientId } from '../../../clients/index.js';
-import type { MethodMember } from '../../../clients/profile.js';
-import { Status } from '../../domain/errors.js';
-import { newSession } from '../../domain/sessions.js';
-import { returning, type Outcome } from '../../domain/state.js';
-import type { Term, Value } from '../../domain/values.js';
-import { mark, markReplaced } from '../../engine/errors/error-flow.js';
-import { endPath } from '../../engine/limits/abandoned-paths.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { toPromise } from '../../engine/promises.js';
-import { isModelCode } from '../../project/project.js';
-import { mayUseOnProducer } from '../../selection/relevance.js';
-import type { Creations } from '../creations.js';
-import type { Operation } from '../../../taxonomy/index.js';
-import type { ClientCall, Observer } from '../events.js';
-import { isMeantAsTransactional, isOutsideSend } from '../recognition/outside-sends.js';
-import { completeJavaSend } from './send-callbacks.js';
-import { isRenewalByOwner } from '../transitions.js';
-import { callbackOf, completeByCallback, hasIgnoredCallback, styleOf } from './completion.js';
-import { errorBitsOf, Operations } from '../operations.js';
-import { OtherMethods } from './other-methods.js';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
+import type { MethodMember } from '../../../clients/profile.ts';
+import { Status } from '../../domain/errors.ts';
+import { newSession } from '../../domain/sessions.ts';
+import { returning, type Outcome } from '../../domain/state.ts';
+import type { Term, Value } from '../../domain/values.ts';
+import { mark, markReplaced } from '../../engine/errors/error-flow.ts';
+import { endPath } from '../../engine/limits/abandoned-paths.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { toPromise } from '../../engine/promises.ts';
+import { isModelCode } from '../../project/project.ts';
+import { mayUseOnProducer } from '../../selection/relevance.ts';
+import type { Creations } from '../creations.ts';
+import type { Operation } from '../../../taxonomy/index.ts';
+import type { ClientCall, Observer } from '../events.ts';
+import { isMeantAsTransactional, isOutsideSend } from '../recognition/outside-sends.ts';
+import { completeJavaSend } from './send-callbacks.ts';
+import { isRenewalByOwner } from '../transitions.ts';
+import { callbackOf, completeByCallback, hasIgnoredCallback, styleOf } from './completion.ts';
+import { errorBitsOf, Operations } from '../operations.ts';
+import { OtherMethods } from './other-methods.ts';
 
 /** A call on a producer that is not in the source: the runner or a wrapper makes it. */
 export function impliedCall(
@@ -44,13 +44,22 @@ export class ClientCalls {
   readonly operations: Operations;
   readonly #others: OtherMethods;
 
+  private readonly interpreter: Interpreter;
+  private readonly observer: Required<Observer>;
+  private readonly creations: Creations;
+  /** The clients of the wrappers in the settings. An init with one of them is taken to be transactional. */
+  private readonly wrapped: readonly ClientCall['client'][];
+
   constructor(
-    private readonly interpreter: Interpreter,
-    private readonly observer: Required<Observer>,
-    private readonly creations: Creations,
-    /** The clients of the wrappers in the settings. An init with one of them is taken to be transactional. */
-    private readonly wrapped: readonly ClientCall['client'][],
+    interpreter: Interpreter,
+    observer: Required<Observer>,
+    creations: Creations,
+    wrapped: readonly ClientCall['client'][],
   ) {
+    this.interpreter = interpreter;
+    this.observer = observer;
+    this.creations = creations;
+    this.wrapped = wrapped;
     this.operations = new Operations(interpreter, observer, creations);
     this.#others = new OtherMethods(interpreter, creations, this.operations);
   }

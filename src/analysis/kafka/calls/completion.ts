@@ -1,18 +1,18 @@
 /* How a call of a client's method completes: by returning, with a promise or through a callback. */
-import { looksLikeCallback } from '../../name-guesses/clients.js';
-import { profileOf, typeOf, type CallStyle } from '../../../clients/index.js';
-import { DoubtReason } from '../../domain/doubts.js';
-import { has, Status } from '../../domain/errors.js';
-import type { Outcome } from '../../domain/state.js';
-import { isCallable, type Value } from '../../domain/values.js';
-import { doubt, errorsWhere, onCatch } from '../../engine/errors/error-flow.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { pathOfTerm } from '../../engine/calls/calls.js';
-import { activationOf } from '../../models/events.js';
-import { clientShape, kindOf, partOf, RECORD, RECORDS } from '../api.js';
-import { isBlocking } from './blocking-calls.js';
-import type { ClientCall } from '../events.js';
-import { callBack } from './listeners.js';
+import { looksLikeCallback } from '../../name-guesses/clients.ts';
+import { profileOf, typeOf, type CallStyle } from '../../../clients/index.ts';
+import { DoubtReason } from '../../domain/doubts.ts';
+import { has, Status } from '../../domain/errors.ts';
+import type { Outcome } from '../../domain/state.ts';
+import { isCallable, type Value } from '../../domain/values.ts';
+import { doubt, errorsWhere, onCatch } from '../../engine/errors/error-flow.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { pathOfTerm } from '../../engine/calls/calls.ts';
+import { activationOf } from '../../models/events.ts';
+import { clientShape, kindOf, partOf, RECORD, RECORDS } from '../api.ts';
+import { isBlocking } from './blocking-calls.ts';
+import type { ClientCall } from '../events.ts';
+import { callBack } from './listeners.ts';
 
 /** Whether a lone argument is the method's input, as in `send(record)`, and so no callback. */
 const takesData = ({ style, operation }: ClientCall['method']): boolean =>

@@ -3,14 +3,14 @@
  * the sends so far, but the transaction stays usable: a commit waits for those records, so producing them
  * again commits them twice.
  */
-import { oncePer } from '../../../support/memoize.js';
-import type { ClientId, ErrorVariant } from '../../../clients/index.js';
-import { newError, Status, withStatus } from '../../domain/errors.js';
-import { throwing, type Outcome } from '../../domain/state.js';
-import { tableOf, type VariantTable } from '../../domain/variants.js';
-import { shouldExploreFailure } from '../../engine/limits/later-failures.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import type { ClientCall } from '../events.js';
+import { oncePer } from '../../../support/memoize.ts';
+import type { ClientId, ErrorVariant } from '../../../clients/index.ts';
+import { newError, Status, withStatus } from '../../domain/errors.ts';
+import { throwing, type Outcome } from '../../domain/state.ts';
+import { tableOf, type VariantTable } from '../../domain/variants.ts';
+import { shouldExploreFailure } from '../../engine/limits/later-failures.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import type { ClientCall } from '../events.ts';
 
 /** The errors of a flush, in a table for `send`, so that the checks treat them as those of a failed send. */
 const flushTable = oncePer((errors: readonly ErrorVariant[], client: ClientId) =>

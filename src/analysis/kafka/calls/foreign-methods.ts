@@ -1,13 +1,13 @@
 /* Runs a call of a method that a client's value lacks: that of another client, or an invented one. */
-import { foreignOperationOf, profiles } from '../../../clients/index.js';
-import type { Operation } from '../../../taxonomy/index.js';
-import type { Outcome } from '../../domain/state.js';
-import { fieldNameOf, nameIn, shapeOf, type Shape, type Term } from '../../domain/values.js';
-import { endPath } from '../../engine/limits/abandoned-paths.js';
-import { callUnknown } from '../../engine/calls/unknown-calls.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { kindOf, producerOf } from '../api.js';
-import type { Observer } from '../events.js';
+import { foreignOperationOf, profiles } from '../../../clients/index.ts';
+import type { Operation } from '../../../taxonomy/index.ts';
+import type { Outcome } from '../../domain/state.ts';
+import { fieldNameOf, nameIn, shapeOf, type Shape, type Term } from '../../domain/values.ts';
+import { endPath } from '../../engine/limits/abandoned-paths.ts';
+import { callUnknown } from '../../engine/calls/unknown-calls.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { kindOf, producerOf } from '../api.ts';
+import type { Observer } from '../events.ts';
 
 /** The operation that a missing method is meant to perform: an abort for `transaction.rollback()`. */
 function intendedOperationOf(

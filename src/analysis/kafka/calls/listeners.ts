@@ -1,20 +1,20 @@
 /* The functions that a client calls back: the handlers of a consumer, and the listeners of its events. */
-import { profileOf, typeOf } from '../../../clients/index.js';
-import { newError, Status } from '../../domain/errors.js';
-import { heapObject, withField } from '../../domain/heap.js';
-import { newSession } from '../../domain/sessions.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
-import { isCallable, constantTextOf, type Value } from '../../domain/values.js';
-import { variantTable, type VariantTable } from '../../domain/variants.js';
-import { mark, onCatch } from '../../engine/errors/error-flow.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { observe } from '../../engine/promises.js';
-import { activationOf, callAndDiscard, register, SIDE_PATH } from '../../models/events.js';
-import { addsDataListener } from '../../models/listener-kinds.js';
-import { clientShape, kindOf, RECORD } from '../api.js';
-import { consumerKind } from '../consumers/consumers.js';
-import { noteHandler } from '../consumers/crashes.js';
-import type { ClientCall } from '../events.js';
+import { profileOf, typeOf } from '../../../clients/index.ts';
+import { newError, Status } from '../../domain/errors.ts';
+import { heapObject, withField } from '../../domain/heap.ts';
+import { newSession } from '../../domain/sessions.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
+import { isCallable, constantTextOf, type Value } from '../../domain/values.ts';
+import { variantTable, type VariantTable } from '../../domain/variants.ts';
+import { mark, onCatch } from '../../engine/errors/error-flow.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { observe } from '../../engine/promises.ts';
+import { activationOf, callAndDiscard, register, SIDE_PATH } from '../../models/events.ts';
+import { addsDataListener } from '../../models/listener-kinds.ts';
+import { clientShape, kindOf, RECORD } from '../api.ts';
+import { consumerKind } from '../consumers/consumers.ts';
+import { noteHandler } from '../consumers/crashes.ts';
+import type { ClientCall } from '../events.ts';
 
 /** The field of a producer that holds its listener for `ready` until it connects. */
 const ON_READY = '[on ready]';

@@ -1,36 +1,40 @@
 /* Runs the methods of a client that are no operations, such as `connect()`, `isActive()` and `pause()`. */
-import { profileOf } from '../../../clients/index.js';
-import { breaksOnFailedEnd } from '../../../clients/derived-facts.js';
-import { has, Status } from '../../domain/errors.js';
-import { isActive, type Session } from '../../domain/sessions.js';
-import { returning, type Outcome } from '../../domain/state.js';
-import { stops } from '../../domain/stopping-methods.js';
-import type { Shape, Value } from '../../domain/values.js';
-import { invalidate, caughtErrors, mark } from '../../engine/errors/error-flow.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { isMadeByHandler } from '../../engine/calls/observers.js';
-import { markStopped, STOPPED } from '../../engine/entry-points/second-call.js';
-import { kindOf } from '../api.js';
-import type { Creations } from '../creations.js';
-import { markPaused } from '../consumers/consumers.js';
-import type { ClientCall } from '../events.js';
-import { flushFailures } from './flush.js';
+import { profileOf } from '../../../clients/index.ts';
+import { breaksOnFailedEnd } from '../../../clients/derived-facts.ts';
+import { has, Status } from '../../domain/errors.ts';
+import { isActive, type Session } from '../../domain/sessions.ts';
+import { returning, type Outcome } from '../../domain/state.ts';
+import { stops } from '../../domain/stopping-methods.ts';
+import type { Shape, Value } from '../../domain/values.ts';
+import { invalidate, caughtErrors, mark } from '../../engine/errors/error-flow.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { isMadeByHandler } from '../../engine/calls/observers.ts';
+import { markStopped, STOPPED } from '../../engine/entry-points/second-call.ts';
+import { kindOf } from '../api.ts';
+import type { Creations } from '../creations.ts';
+import { markPaused } from '../consumers/consumers.ts';
+import type { ClientCall } from '../events.ts';
+import { flushFailures } from './flush.ts';
 import {
   deferReadyListener,
   emitReady,
   listenerOf,
   registerHandlers,
   reportFailedDelivery,
-} from './listeners.js';
-import { completeByCallback, resultOf } from './completion.js';
-import type { Operations } from '../operations.js';
+} from './listeners.ts';
+import { completeByCallback, resultOf } from './completion.ts';
+import type { Operations } from '../operations.ts';
 
 export class OtherMethods {
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly creations: Creations,
-    private readonly operations: Operations,
-  ) {}
+  private readonly interpreter: Interpreter;
+  private readonly creations: Creations;
+  private readonly operations: Operations;
+
+  constructor(interpreter: Interpreter, creations: Creations, operations: Operations) {
+    this.interpreter = interpreter;
+    this.creations = creations;
+    this.operations = operations;
+  }
 
   /** The result of `transaction.isActive()`. */
   #isActive({ client, producer, invocation: { state, site } }: ClientCall): Value {

@@ -1,11 +1,11 @@
 /* The callback of `send(record, callback)` in the Java client's API. */
-import { looksLikeErrorFirst } from '../../name-guesses/clients.js';
-import type { Outcome } from '../../domain/state.js';
-import type { Closure } from '../../domain/values.js';
-import { onCatch } from '../../engine/errors/error-flow.js';
-import { activationOf } from '../../models/events.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { callBack } from './listeners.js';
+import { looksLikeErrorFirst } from '../../name-guesses/clients.ts';
+import type { Outcome } from '../../domain/state.ts';
+import type { Closure } from '../../domain/values.ts';
+import { onCatch } from '../../engine/errors/error-flow.ts';
+import { activationOf } from '../../models/events.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { callBack } from './listeners.ts';
 
 /**
  * Calls the callback with each outcome of the send. A failure is followed only to the end of the callback:

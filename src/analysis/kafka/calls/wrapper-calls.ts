@@ -1,12 +1,12 @@
 /* Runs a function that the settings declare to begin a transaction, or to pass on a client's value. */
-import { profileOf } from '../../../clients/index.js';
-import type { Outcome } from '../../domain/state.js';
-import { fieldNameOf, isCallable, shapeOf, type Shape, type Term, type Value } from '../../domain/values.js';
-import { callUnknown } from '../../engine/calls/unknown-calls.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { awaitedShape } from '../../engine/objects/shapes.js';
-import { clientShape } from '../api.js';
-import { impliedCall, type ClientCalls } from './client-calls.js';
+import { profileOf } from '../../../clients/index.ts';
+import type { Outcome } from '../../domain/state.ts';
+import { fieldNameOf, isCallable, shapeOf, type Shape, type Term, type Value } from '../../domain/values.ts';
+import { callUnknown } from '../../engine/calls/unknown-calls.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { awaitedShape } from '../../engine/objects/shapes.ts';
+import { clientShape } from '../api.ts';
+import { impliedCall, type ClientCalls } from './client-calls.ts';
 
 const isProducerShape = (shape: Shape | undefined): boolean =>
   shape?.is === 'client' && shape.type === 'producer' && !shape.isInTransaction;

@@ -1,10 +1,10 @@
 /* Recognises what a consumer gives to `eachMessage` and `eachBatch`. */
-import { typeOf } from '../../../clients/index.js';
-import { reachable } from '../../domain/reachability.js';
-import { fieldNameOf, nameIn, shapeOf, untyped, type Value } from '../../domain/values.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import type { Entry, Invocation, Interpreter } from '../../engine/interpreter.js';
-import { reachableFrom } from '../../../support/work-list.js';
+import { typeOf } from '../../../clients/index.ts';
+import { reachable } from '../../domain/reachability.ts';
+import { fieldNameOf, nameIn, shapeOf, untyped, type Value } from '../../domain/values.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import type { Entry, Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
 
 /** For the value `batch.messages` and the name `messages`, the value `batch`. */
 function objectWithField(value: Value | undefined, name: string): Value | undefined {

@@ -1,13 +1,13 @@
 /* What the settings of a consumer say about how it calls its handlers and commits its offsets. */
-import { profileOf, type AutoCommit } from '../../../clients/index.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import { behaviourOf, type EntryKind } from '../../engine/entry-points/entry-kinds.js';
-import { markStopped } from '../../engine/entry-points/second-call.js';
-import type { Entry, Invocation, Interpreter } from '../../engine/interpreter.js';
-import { derivesFrom, isBatchHandler, isDelivered, isHandlerArgumentField } from './batches.js';
-import type { OperationEvent } from '../events.js';
-import { firstSetting, settingIn, type Setting } from '../settings-reader.js';
+import { profileOf, type AutoCommit } from '../../../clients/index.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import { behaviourOf, type EntryKind } from '../../engine/entry-points/entry-kinds.ts';
+import { markStopped } from '../../engine/entry-points/second-call.ts';
+import type { Entry, Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { derivesFrom, isBatchHandler, isDelivered, isHandlerArgumentField } from './batches.ts';
+import type { OperationEvent } from '../events.ts';
+import { firstSetting, settingIn, type Setting } from '../settings-reader.ts';
 
 /** The value of a setting that is a constant. Any other setting is returned as it is. */
 const constantOf = (setting: Setting): unknown =>

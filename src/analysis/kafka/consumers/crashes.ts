@@ -4,12 +4,12 @@
  * fetched batches of its other partitions first (src/consumer/worker.js), so an exit in a CRASH listener does
  * not keep them from a broken producer.
  */
-import type { Site } from '../../domain/sites.js';
-import { untyped, type Value } from '../../domain/values.js';
-import type { Entry, Interpreter } from '../../engine/interpreter.js';
-import type { ClientCall, Creation } from '../events.js';
-import { firstSetting, settingIn } from '../settings-reader.js';
-import { runState } from '../../engine/run-state.js';
+import type { Site } from '../../domain/sites.ts';
+import { untyped, type Value } from '../../domain/values.ts';
+import type { Entry, Interpreter } from '../../engine/interpreter.ts';
+import type { ClientCall, Creation } from '../events.ts';
+import { firstSetting, settingIn } from '../settings-reader.ts';
+import { runState } from '../../engine/run-state.ts';
 
 interface Consumer {
   readonly site: Site;

@@ -1,8 +1,8 @@
 /* The `heartbeat()` that a consumer gives its handler. With kafkajs, it rejects during a rebalance. */
-import { possibleClients } from '../../../clients/derived-facts.js';
-import { profileOf, type ClientId, type ErrorVariant } from '../../../clients/index.js';
-import { fieldNameOf, ownersOf, type Value } from '../../domain/values.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
+import { possibleClients } from '../../../clients/derived-facts.ts';
+import { profileOf, type ClientId, type ErrorVariant } from '../../../clients/index.ts';
+import { fieldNameOf, ownersOf, type Value } from '../../domain/values.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
 
 /** NestJS has it as `context.getHeartbeat()`. */
 export const HEARTBEAT_NAMES: readonly string[] = ['heartbeat', 'getHeartbeat'];

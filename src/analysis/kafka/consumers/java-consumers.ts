@@ -2,28 +2,29 @@
  * The consumer beside a producer with the Java client's API. Such a consumer is unknown code that the program
  * polls. If it is the project's own declaration, stub or proxy, its Java methods are treated as unknown too.
  */
-import { AUTO_COMMIT_KEY, CONSUMER_METHODS } from '../../../clients/java-methods.js';
-import type { Outcome } from '../../domain/state.js';
-import { shapeOf, type Closure, type Term } from '../../domain/values.js';
-import { callUnknown, uninterpreted } from '../../engine/calls/unknown-calls.js';
-import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import { resultShape } from '../../engine/objects/shapes.js';
-import { creationBy } from '../creations.js';
-import type { Observer } from '../events.js';
-import type { Assumptions } from '../recognition/inference.js';
-import { JAVA_PRODUCER } from '../recognition/java-producers.js';
-import { mayRecoverItself, methodOf, withHelpers } from '../recognition/own-methods.js';
-import { settingIn } from '../settings-reader.js';
+import { AUTO_COMMIT_KEY, CONSUMER_METHODS } from '../../../clients/java-methods.ts';
+import type { Outcome } from '../../domain/state.ts';
+import { shapeOf, type Closure, type Term } from '../../domain/values.ts';
+import { callUnknown, uninterpreted } from '../../engine/calls/unknown-calls.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { resultShape } from '../../engine/objects/shapes.ts';
+import { creationBy } from '../creations.ts';
+import type { Observer } from '../events.ts';
+import type { Assumptions } from '../recognition/inference.ts';
+import { JAVA_PRODUCER } from '../recognition/java-producers.ts';
+import { mayRecoverItself, methodOf, withHelpers } from '../recognition/own-methods.ts';
+import { settingIn } from '../settings-reader.ts';
 
 export class JavaConsumers {
   readonly #hasJavaProducer: boolean;
 
+  private readonly interpreter: Interpreter;
+  private readonly observer: Required<Observer>;
+
   /** @param assumed - The assumptions that an earlier run has inferred. */
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly observer: Required<Observer>,
-    assumed: Assumptions,
-  ) {
+  constructor(interpreter: Interpreter, observer: Required<Observer>, assumed: Assumptions) {
+    this.interpreter = interpreter;
+    this.observer = observer;
     this.#hasJavaProducer = [...assumed.values()].some(
       (shape) => shape.is === 'client' && shape.client === JAVA_PRODUCER.client,
     );

@@ -3,13 +3,13 @@
  *
  *   const records = await reader.poll(1000);
  */
-import { profileOf } from '../../../clients/index.js';
-import { newMark } from '../../domain/state.js';
-import { stops } from '../../domain/stopping-methods.js';
-import { fieldNameOf, nameIn, ownersOf, untyped, type Value } from '../../domain/values.js';
-import { looksLikeRewind } from '../../name-guesses/recovery.js';
-import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import { runState } from '../../engine/run-state.js';
+import { profileOf } from '../../../clients/index.ts';
+import { newMark } from '../../domain/state.ts';
+import { stops } from '../../domain/stopping-methods.ts';
+import { fieldNameOf, nameIn, ownersOf, untyped, type Value } from '../../domain/values.ts';
+import { looksLikeRewind } from '../../name-guesses/recovery.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { runState } from '../../engine/run-state.ts';
 
 const consumersOf = runState(() => new Set<Value>());
 

@@ -1,18 +1,18 @@
 /* What each error means for the producer and its transaction, from the taxonomy and the client's profile. */
-import { oncePer } from '../../../support/memoize.js';
-import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.js';
-import { isShapeless } from '../../../clients/error-shapes.js';
-import { profileOf } from '../../../clients/index.js';
-import type { ErrorLayer, ErrorVariant } from '../../../clients/profile.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.ts';
+import { isShapeless } from '../../../clients/error-shapes.ts';
+import { profileOf } from '../../../clients/index.ts';
+import type { ErrorLayer, ErrorVariant } from '../../../clients/profile.ts';
 import {
   categoriesLeaving,
   REPEATED_ABORT,
   RETRIABLE_CATEGORIES,
   type Mistake,
   type TransactionState,
-} from '../../../taxonomy/index.js';
-import type { ErrorRecord } from '../../domain/errors.js';
-import { maskOf, type VariantTable } from '../../domain/variants.js';
+} from '../../../taxonomy/index.ts';
+import type { ErrorRecord } from '../../domain/errors.ts';
+import { maskOf, type VariantTable } from '../../domain/variants.ts';
 
 const variantsWhere = (table: VariantTable, test: (variant: ErrorVariant) => boolean): bigint =>
   table.variants.reduce((mask, variant, index) => (test(variant) ? mask | (1n << BigInt(index)) : mask), 0n);

@@ -2,7 +2,7 @@
  * How an operation relates to the errors that its path already has: it may retry the failed call, go on with
  * the transaction, or start on other records. That decides which errors the path keeps.
  */
-import { profileOf, type ClientId } from '../../../clients/index.js';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
 import {
   has,
   wasInvalidated,
@@ -11,14 +11,14 @@ import {
   withStatus,
   type ErrorRecord,
   type ErrorOrigin,
-} from '../../domain/errors.js';
-import { isRecursion, isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import { partsOf, type Term, type Value } from '../../domain/values.js';
-import type { OperationEvent } from '../events.js';
-import { isNextTick, isPeriodicSend } from '../records/periodic-sends.js';
-import { compareInTransaction, compareTransactions } from '../records/record-comparison.js';
-import { isRefetched } from '../records/record-changes.js';
+} from '../../domain/errors.ts';
+import { isRecursion, isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import { partsOf, type Term, type Value } from '../../domain/values.ts';
+import type { OperationEvent } from '../events.ts';
+import { isNextTick, isPeriodicSend } from '../records/periodic-sends.ts';
+import { compareInTransaction, compareTransactions } from '../records/record-comparison.ts';
+import { isRefetched } from '../records/record-changes.ts';
 
 /** How an operation relates to an error that a handler has caught before it. */
 export type Relation =

@@ -1,25 +1,25 @@
 /* Splits the set of variants that an error can be by a condition on it. */
-import { profileOf, type ErrorVariant } from '../../../clients/index.js';
-import { DoubtReason, withDoubt } from '../../domain/doubts.js';
+import { profileOf, type ErrorVariant } from '../../../clients/index.ts';
+import { DoubtReason, withDoubt } from '../../domain/doubts.ts';
 import {
   joinChoices,
   OWN_VARIANT_MASK,
   REBALANCE_MASK,
   type ErrorRecord,
   type ErrorOrigin,
-} from '../../domain/errors.js';
-import { errorNamedIn, type TestedError } from '../../domain/named-tests.js';
-import type { Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Term } from '../../domain/values.js';
-import type { VariantTable } from '../../domain/variants.js';
-import type { Split } from '../../engine/conditions.js';
-import type { Location } from '../../ir/instructions.js';
-import { categoryOfCode, type Settings } from '../../../settings.js';
-import type { Category } from '../../../taxonomy/index.js';
-import { rebalanceErrorOf } from '../consumers/heartbeats.js';
-import { Evaluation, isOwnClassTest, OWN_VARIANT } from './evaluation.js';
-import { respellingIn, type Respelling } from './own-error-names.js';
+} from '../../domain/errors.ts';
+import { errorNamedIn, type TestedError } from '../../domain/named-tests.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Term } from '../../domain/values.ts';
+import type { VariantTable } from '../../domain/variants.ts';
+import type { Split } from '../../engine/conditions.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { categoryOfCode, type Settings } from '../../../settings.ts';
+import type { Category } from '../../../taxonomy/index.ts';
+import { rebalanceErrorOf } from '../consumers/heartbeats.ts';
+import { Evaluation, isOwnClassTest, OWN_VARIANT } from './evaluation.ts';
+import { respellingIn, type Respelling } from './own-error-names.ts';
 
 /** The variants for which a condition is certainly true, and certainly false. */
 export interface Answers {
@@ -44,12 +44,16 @@ interface Side {
 export class ErrorTests {
   readonly #answers = new Map<string, Answers>();
 
-  constructor(
-    private readonly settings: Settings,
-    /** Receives the location of each operation whose error meets a test with a guessed answer. */
-    private readonly guessed: Set<Location>,
-    private readonly assumedPasses?: AssumedPasses,
-  ) {}
+  private readonly settings: Settings;
+  /** Receives the location of each operation whose error meets a test with a guessed answer. */
+  private readonly guessed: Set<Location>;
+  private readonly assumedPasses: AssumedPasses | undefined;
+
+  constructor(settings: Settings, guessed: Set<Location>, assumedPasses?: AssumedPasses) {
+    this.settings = settings;
+    this.guessed = guessed;
+    this.assumedPasses = assumedPasses;
+  }
 
   /** The category that the settings give to an error code or a class name. */
   declaredCategory(name: unknown): Category | undefined {

@@ -1,9 +1,9 @@
 /* Evaluates a condition on an error for one variant of that error. */
-import { isShapeless } from '../../../clients/error-shapes.js';
-import { profileOf, type ErrorLayer, type ErrorVariant } from '../../../clients/index.js';
-import { categoryOfError } from '../../../clients/overrides.js';
-import { CONVERSIONS } from '../../domain/conversions.js';
-import { errorNamedIn, type TestedError } from '../../domain/named-tests.js';
+import { isShapeless } from '../../../clients/error-shapes.ts';
+import { profileOf, type ErrorLayer, type ErrorVariant } from '../../../clients/index.ts';
+import { categoryOfError } from '../../../clients/overrides.ts';
+import { CONVERSIONS } from '../../domain/conversions.ts';
+import { errorNamedIn, type TestedError } from '../../domain/named-tests.ts';
 import {
   fieldNameOf,
   isErrorPath,
@@ -13,15 +13,15 @@ import {
   untyped,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import { type VariantTable } from '../../domain/variants.js';
-import type { Primitive } from '../../ir/instructions.js';
-import { categoryOfCode, type Settings } from '../../../settings.js';
-import { isCanonicalName, isRowId, supersOf } from '../../../taxonomy/index.js';
-import { memberOf } from '../api.js';
-import { respellingIn, type Respelling } from './own-error-names.js';
-import { searchFor } from './regular-expressions.js';
-import { isRunnerErrorClass, runnerErrorOf } from './runner-error.js';
+} from '../../domain/values.ts';
+import { type VariantTable } from '../../domain/variants.ts';
+import type { Primitive } from '../../ir/instructions.ts';
+import { categoryOfCode, type Settings } from '../../../settings.ts';
+import { isCanonicalName, isRowId, supersOf } from '../../../taxonomy/index.ts';
+import { memberOf } from '../api.ts';
+import { respellingIn, type Respelling } from './own-error-names.ts';
+import { searchFor } from './regular-expressions.ts';
+import { isRunnerErrorClass, runnerErrorOf } from './runner-error.ts';
 
 /** The message of an error, or a text that is made from it. Its words are not known. */
 const TEXT = { isText: true } as const;
@@ -106,12 +106,17 @@ export class Evaluation {
   /** Whether an answer rests on a guess from the names in a test. */
   hasGuessed = false;
 
-  constructor(
-    private readonly variant: ErrorVariant,
-    private readonly table: VariantTable,
-    private readonly bit: number,
-    private readonly settings: Settings,
-  ) {}
+  private readonly variant: ErrorVariant;
+  private readonly table: VariantTable;
+  private readonly bit: number;
+  private readonly settings: Settings;
+
+  constructor(variant: ErrorVariant, table: VariantTable, bit: number, settings: Settings) {
+    this.variant = variant;
+    this.table = table;
+    this.bit = bit;
+    this.settings = settings;
+  }
 
   /**
    * The answer to a test for a specific text, name or code, if the tested value is not known. The client's

@@ -2,11 +2,11 @@
  * A client that has the Java client's methods need not have its error names. One throws `KafkaTimeoutError`,
  * and another sets `error.errorCode` to 120. This guesses which Java exceptions such a name or code means.
  */
-import { ABORTABLE, exceptionsSuggestedBy, type Exceptions } from '../../name-guesses/errors.js';
-import { oncePer } from '../../../support/memoize.js';
-import { isCanonicalName, rowByProtocolCode } from '../../../taxonomy/index.js';
-import { spellingIn } from '../../domain/named-tests.js';
-import { fieldNameOf, isErrorPath, libraryNameOf, type Term } from '../../domain/values.js';
+import { ABORTABLE, exceptionsSuggestedBy, type Exceptions } from '../../name-guesses/errors.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import { isCanonicalName, rowByProtocolCode } from '../../../taxonomy/index.ts';
+import { spellingIn } from '../../domain/named-tests.ts';
+import { fieldNameOf, isErrorPath, libraryNameOf, type Term } from '../../domain/values.ts';
 
 /** A test for an error by a name or a code that is not KIP-1050's. */
 export interface Respelling {

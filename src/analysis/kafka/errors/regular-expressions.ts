@@ -2,9 +2,9 @@
  * Runs the user's regular expressions in time that is linear in the text, so that no pattern can stall the
  * analysis.
  */
-import { onceByKey, oncePer } from '../../../support/memoize.js';
-import type { Term } from '../../domain/values.js';
-import { loadLibrary } from '../../project/load-library.js';
+import { onceByKey, oncePer } from '../../../support/memoize.ts';
+import type { Term } from '../../domain/values.ts';
+import { loadLibrary } from '../../project/load-library.ts';
 
 /** The position of the first match in a text, or -1. */
 type Search = (text: string) => number;

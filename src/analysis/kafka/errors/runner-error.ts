@@ -1,10 +1,10 @@
 /* The `TransactionError` with which the transaction runner rejects. */
-import { profileOf, type ErrorVariant } from '../../../clients/index.js';
-import { categoryOfError } from '../../../clients/overrides.js';
-import type { ErrorLayer } from '../../../clients/profile.js';
-import type { Value } from '../../domain/values.js';
-import { type VariantTable } from '../../domain/variants.js';
-import { scanFile } from '../../project/file-scan.js';
+import { profileOf, type ErrorVariant } from '../../../clients/index.ts';
+import { categoryOfError } from '../../../clients/overrides.ts';
+import type { ErrorLayer } from '../../../clients/profile.ts';
+import type { Value } from '../../domain/values.ts';
+import { type VariantTable } from '../../domain/variants.ts';
+import { scanFile } from '../../project/file-scan.ts';
 
 export const RUNNER_ERROR = 'TransactionError';
 

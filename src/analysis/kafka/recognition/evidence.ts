@@ -1,10 +1,10 @@
 /* Decides from the calls on a value of unknown origin whether it is a Kafka producer or transaction. */
-import type { ClientId } from '../../../clients/index.js';
-import { BOUNDARIES, JAVA_INIT, JAVA_METHODS } from '../../../clients/java-methods.js';
-import { DATABASE_METHODS } from '../../name-guesses/kafka.js';
-import type { Invocation } from '../../engine/interpreter.js';
-import type { Location } from '../../ir/instructions.js';
-import type { Dependencies } from '../../project/declared-client.js';
+import type { ClientId } from '../../../clients/index.ts';
+import { BOUNDARIES, JAVA_INIT, JAVA_METHODS } from '../../../clients/java-methods.ts';
+import { DATABASE_METHODS } from '../../name-guesses/kafka.ts';
+import type { Invocation } from '../../engine/interpreter.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { Dependencies } from '../../project/declared-client.ts';
 
 export const ONLY_KAFKA: readonly string[] = [...JAVA_METHODS.init, ...JAVA_METHODS.sendOffsets];
 export const JAVA_ID_KEY = 'transactional.id';

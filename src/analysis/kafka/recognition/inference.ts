@@ -3,22 +3,22 @@
  * each unknown receiver. If some are evidence of a client, the module is run again with that client's shape
  * on the receivers of those calls.
  */
-import { profileOf, type ClientId } from '../../../clients/index.js';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
 import {
   BOUNDARIES,
   isRenamedAbort,
   JAVA_BEGIN,
   JAVA_INIT,
   JAVA_METHODS,
-} from '../../../clients/java-methods.js';
+} from '../../../clients/java-methods.ts';
 import {
   FIELDS_OF_OTHER_SENDS,
   looksLikeCallback,
   looksLikeOtherProduct,
   looksLikeProducer,
-} from '../../name-guesses/clients.js';
-import { mentionsProducer } from '../../name-guesses/kafka.js';
-import { structuralValueOf } from '../../domain/reachability.js';
+} from '../../name-guesses/clients.ts';
+import { mentionsProducer } from '../../name-guesses/kafka.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
 import {
   fieldNameOf,
   isCallable,
@@ -28,13 +28,13 @@ import {
   type Shape,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import { pathOfTerm } from '../../engine/calls/calls.js';
-import { functionsIn } from '../../engine/calls/reached-code.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { awaitedShape, resultShape } from '../../engine/objects/shapes.js';
-import type { Location } from '../../ir/instructions.js';
-import { rollsBack } from '../../selection/relevance.js';
+} from '../../domain/values.ts';
+import { pathOfTerm } from '../../engine/calls/calls.ts';
+import { functionsIn } from '../../engine/calls/reached-code.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { awaitedShape, resultShape } from '../../engine/objects/shapes.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { rollsBack } from '../../selection/relevance.ts';
 import {
   clientOfProducer,
   ID_KEYS,
@@ -42,22 +42,22 @@ import {
   JAVA_ID_KEY,
   ONLY_DATABASES,
   type Usage,
-} from './evidence.js';
+} from './evidence.ts';
 import {
   endsLikeKafka,
   endsLikeLibrdkafka,
   isNamedTransactional,
   originWordsOf,
   receiverNamesOf,
-} from './receiver-names.js';
+} from './receiver-names.ts';
 import {
   handlesKafkaError,
   handlesLibrdkafkaError,
   handlesTimeoutException,
   namesException,
   writtenCallOf,
-} from './named-errors.js';
-import { inputsOf } from '../records/records.js';
+} from './named-errors.ts';
+import { inputsOf } from '../records/records.ts';
 
 const isJavaApi = (client: ClientId | undefined): boolean =>
   // eslint-disable-next-line no-restricted-syntax -- this file recognises the Java client's API
@@ -116,11 +116,14 @@ export class Inference {
   /** The receivers to which this run has applied an assumption. */
   readonly #shapes = new Map<Value, Shape>();
 
+  private readonly interpreter: Interpreter;
+  private readonly assumed: Assumptions;
+
   /** @param assumed - The assumptions that an earlier run has inferred. */
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly assumed: Assumptions,
-  ) {}
+  constructor(interpreter: Interpreter, assumed: Assumptions) {
+    this.interpreter = interpreter;
+    this.assumed = assumed;
+  }
 
   /**
    * The shape that is assumed for the receiver of a call. The earlier run had no client errors, so it may

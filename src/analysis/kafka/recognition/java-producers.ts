@@ -7,9 +7,9 @@
  * The code behind such a call is unknown, so only the later use of its result shows that it is a producer.
  * One run finds those calls. In the next they give a client's value, like kafkajs's `kafka.producer()`.
  */
-import { newSession } from '../../domain/sessions.js';
-import type { Site } from '../../domain/sites.js';
-import { returning, type Outcome, type State } from '../../domain/state.js';
+import { newSession } from '../../domain/sessions.ts';
+import type { Site } from '../../domain/sites.ts';
+import { returning, type Outcome, type State } from '../../domain/state.ts';
 import {
   creationSiteOf,
   fieldNameOf,
@@ -17,17 +17,17 @@ import {
   type Shape,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import { callUnknown } from '../../engine/calls/unknown-calls.js';
-import { errorsWhere, markReplaced, throwApplicationError } from '../../engine/errors/error-flow.js';
-import type { Interpreter, Invocation } from '../../engine/interpreter.js';
-import { mayThrow } from '../../engine/promises.js';
-import type { Location } from '../../ir/instructions.js';
-import { looksLikeFactory } from '../../name-guesses/clients.js';
-import { creationBy } from '../creations.js';
-import type { Observer } from '../events.js';
-import { hasIdArgument } from './evidence.js';
-import type { Assumptions } from './inference.js';
+} from '../../domain/values.ts';
+import { callUnknown } from '../../engine/calls/unknown-calls.ts';
+import { errorsWhere, markReplaced, throwApplicationError } from '../../engine/errors/error-flow.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { mayThrow } from '../../engine/promises.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { looksLikeFactory } from '../../name-guesses/clients.ts';
+import { creationBy } from '../creations.ts';
+import type { Observer } from '../events.ts';
+import { hasIdArgument } from './evidence.ts';
+import type { Assumptions } from './inference.ts';
 
 export const JAVA_PRODUCER = { is: 'client', client: 'kip-1050', type: 'producer' } satisfies Shape;
 
@@ -62,12 +62,16 @@ export class JavaProducers {
   /** Those whose producers the program initialises. A wrapper may do that by itself. */
   readonly #factoriesWithInit = new Set<Value | undefined>();
 
+  private readonly interpreter: Interpreter;
+  private readonly observer: Required<Observer>;
+  private readonly assumed: Assumptions;
+
   /** @param assumed - The assumptions that an earlier run has inferred. */
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly observer: Required<Observer>,
-    private readonly assumed: Assumptions,
-  ) {}
+  constructor(interpreter: Interpreter, observer: Required<Observer>, assumed: Assumptions) {
+    this.interpreter = interpreter;
+    this.observer = observer;
+    this.assumed = assumed;
+  }
 
   /**
    * Starts the session of a producer, and returns its value.

@@ -2,15 +2,15 @@
  * Finds the errors of Kafka that the code around a call names. They are evidence of what the call's receiver
  * is.
  */
-import { namesKafkaError, namesLibrdkafkaError, namesTransactionError } from '../../name-guesses/kafka.js';
-import { oncePer } from '../../../support/memoize.js';
-import { isCanonicalName } from '../../../taxonomy/index.js';
-import { encloses } from '../../domain/sites.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import type { Call, Instruction, IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { operandsOf } from '../../ir/liveness.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { isModelCode } from '../../project/project.js';
+import { namesKafkaError, namesLibrdkafkaError, namesTransactionError } from '../../name-guesses/kafka.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import { isCanonicalName } from '../../../taxonomy/index.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import type { Call, Instruction, IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { operandsOf } from '../../ir/liveness.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { isModelCode } from '../../project/project.ts';
 
 /** A call in the project's source, with the code around it. */
 export interface WrittenCall {

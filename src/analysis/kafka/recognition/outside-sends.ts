@@ -5,11 +5,11 @@
  *   try { await producer.send(record); }
  *   catch (error) { if (error.name === 'TimeoutException') await producer.send(record); }
  */
-import type { MethodMember } from '../../../clients/index.js';
-import { stackOf, type Frame, type Interpreter } from '../../engine/interpreter.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import type { ClientCall } from '../events.js';
-import { namesException } from './named-errors.js';
+import type { MethodMember } from '../../../clients/index.ts';
+import { stackOf, type Frame, type Interpreter } from '../../engine/interpreter.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import type { ClientCall } from '../events.ts';
+import { namesException } from './named-errors.ts';
 
 export const isOutsideSend = ({ membership }: MethodMember): boolean =>
   membership === 'outside' || membership === 'rejects';

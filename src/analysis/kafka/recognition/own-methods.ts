@@ -1,13 +1,13 @@
 /* Reads the methods of a class or object of the project, to tell a stub from a proxy and from a wrapper. */
-import { reachableFrom } from '../../../support/work-list.js';
-import { looksLikeLogging } from '../../name-guesses/logging.js';
-import { looksLikeRecovery } from '../../name-guesses/recovery.js';
-import { prototypeChainOf } from '../../domain/prototypes.js';
-import { encloses } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { looksLikeLogging } from '../../name-guesses/logging.ts';
+import { looksLikeRecovery } from '../../name-guesses/recovery.ts';
+import { prototypeChainOf } from '../../domain/prototypes.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Call, IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { allInstructionsOf, instructionsOf } from '../../ir/uses.ts';
 
 interface Method {
   /** The class or the object literal that has it. */

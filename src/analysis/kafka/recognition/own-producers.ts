@@ -3,30 +3,30 @@
  * a declaration, a stub, a fake, or a proxy for a remote producer. One run executes their methods. If none of
  * them leads to a client, the module is run again with the Java client's methods in their place.
  */
-import { typeOf } from '../../../clients/index.js';
-import { BOUNDARIES } from '../../../clients/java-methods.js';
-import { DATABASE_METHODS, mentionsKafka } from '../../name-guesses/kafka.js';
+import { typeOf } from '../../../clients/index.ts';
+import { BOUNDARIES } from '../../../clients/java-methods.ts';
+import { DATABASE_METHODS, mentionsKafka } from '../../name-guesses/kafka.ts';
 import {
   looksLikeOtherSystem,
   looksLikeProducer,
   looksLikeTransactional,
-} from '../../name-guesses/clients.js';
-import { withField } from '../../domain/heap.js';
-import type { Site } from '../../domain/sites.js';
-import type { Outcome } from '../../domain/state.js';
-import type { Shape, Value } from '../../domain/values.js';
-import { callMethod } from '../../engine/calls/calls.js';
-import { callUnknown } from '../../engine/calls/unknown-calls.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { resolveObject } from '../../engine/objects/objects.js';
-import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { hasIdArgument, ID_KEYS, ONLY_DATABASES, ONLY_KAFKA } from './evidence.js';
-import { receiverNamesOf } from './receiver-names.js';
-import type { Assumptions } from './inference.js';
-import { JAVA_PRODUCER, type JavaProducers } from './java-producers.js';
-import { handlesKafkaError, handlesTimeoutException, writtenCallOf } from './named-errors.js';
-import { hasThrow, isStub, mayRecoverItself, methodOf, withHelpers } from './own-methods.js';
-import { noteWrapperMethod } from '../transitions.js';
+} from '../../name-guesses/clients.ts';
+import { withField } from '../../domain/heap.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Outcome } from '../../domain/state.ts';
+import type { Shape, Value } from '../../domain/values.ts';
+import { callMethod } from '../../engine/calls/calls.ts';
+import { callUnknown } from '../../engine/calls/unknown-calls.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { resolveObject } from '../../engine/objects/objects.ts';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { hasIdArgument, ID_KEYS, ONLY_DATABASES, ONLY_KAFKA } from './evidence.ts';
+import { receiverNamesOf } from './receiver-names.ts';
+import type { Assumptions } from './inference.ts';
+import { JAVA_PRODUCER, type JavaProducers } from './java-producers.ts';
+import { handlesKafkaError, handlesTimeoutException, writtenCallOf } from './named-errors.ts';
+import { hasThrow, isStub, mayRecoverItself, methodOf, withHelpers } from './own-methods.ts';
+import { noteWrapperMethod } from '../transitions.ts';
 
 /** The hidden field in which an instance holds the producer that it stands for. */
 const PRODUCER_FIELD = '$producer';
@@ -60,12 +60,16 @@ export class OwnProducers {
   /** The calls that this run treats as the Java client's, although their real code may raise other errors. */
   readonly guessed = new Set<Location>();
 
+  private readonly interpreter: Interpreter;
+  private readonly assumed: Assumptions;
+  private readonly javaProducers: JavaProducers;
+
   /** @param assumed - The assumptions that an earlier run has inferred. */
-  constructor(
-    private readonly interpreter: Interpreter,
-    private readonly assumed: Assumptions,
-    private readonly javaProducers: JavaProducers,
-  ) {}
+  constructor(interpreter: Interpreter, assumed: Assumptions, javaProducers: JavaProducers) {
+    this.interpreter = interpreter;
+    this.assumed = assumed;
+    this.javaProducers = javaProducers;
+  }
 
   #importsClient({ imports, file }: IrModule): boolean {
     return [...imports.values()].some(({ specifier }) => this.interpreter.host.importModule(specifier, file));

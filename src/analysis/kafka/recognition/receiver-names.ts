@@ -5,20 +5,20 @@
  *   client.abortTransaction(5000, (error) => …);
  *   try { await txProducer.send(record); } catch (error) { if (error instanceof TimeoutException) … }
  */
-import { mentionsKafka } from '../../name-guesses/kafka.js';
+import { mentionsKafka } from '../../name-guesses/kafka.ts';
 import {
   looksLikeOtherSystem,
   looksLikeProducer,
   looksLikeTimeout,
   looksLikeTransactional,
-} from '../../name-guesses/clients.js';
-import { isCallable, libraryNameOf, type Term } from '../../domain/values.js';
-import { pathOfTerm } from '../../engine/calls/calls.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import type { IrModule } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { rollsBack } from '../../selection/relevance.js';
-import { hasOwnHandler, mentionsTransactionError, type WrittenCall } from './named-errors.js';
+} from '../../name-guesses/clients.ts';
+import { isCallable, libraryNameOf, type Term } from '../../domain/values.ts';
+import { pathOfTerm } from '../../engine/calls/calls.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import type { IrModule } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { rollsBack } from '../../selection/relevance.ts';
+import { hasOwnHandler, mentionsTransactionError, type WrittenCall } from './named-errors.ts';
 
 /** The name of a call's receiver, and that of its declared type. */
 export function receiverNamesOf({ fn, code }: WrittenCall): string[] {

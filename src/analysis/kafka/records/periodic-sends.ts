@@ -4,9 +4,9 @@
  *
  *   while (true) await publish({ host, at: Date.now() }).catch(replaceProducer);
  */
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { encloses, isWithin, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { encloses, isWithin, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
 import {
   fieldNameOf,
   Flag,
@@ -17,13 +17,13 @@ import {
   partsOf,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import { stackOf, type Interpreter } from '../../engine/interpreter.js';
-import { isTakenFrom } from '../../engine/collections/queues.js';
-import type { IrFunction, Location } from '../../ir/instructions.js';
-import { isModelCode } from '../../project/project.js';
-import type { Observer, OperationEvent } from '../events.js';
-import { runState } from '../../engine/run-state.js';
+} from '../../domain/values.ts';
+import { stackOf, type Interpreter } from '../../engine/interpreter.ts';
+import { isTakenFrom } from '../../engine/collections/queues.ts';
+import type { IrFunction, Location } from '../../ir/instructions.ts';
+import { isModelCode } from '../../project/project.ts';
+import type { Observer, OperationEvent } from '../events.ts';
+import { runState } from '../../engine/run-state.ts';
 
 interface Change {
   readonly receiver?: Value;

@@ -11,16 +11,16 @@ import {
   Status,
   type ErrorRecord,
   type ErrorOrigin,
-} from '../../domain/errors.js';
-import { structuralValueOf, reachable } from '../../domain/reachability.js';
-import type { State } from '../../domain/state.js';
-import { partsOf, freshTermsOf, shapeOf, type Term, type Value } from '../../domain/values.js';
-import { caughtErrors, errorsWhere, mark } from '../../engine/errors/error-flow.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { isTakenFrom, PUT_BACK } from '../../engine/collections/queues.js';
-import { isModelCode } from '../../project/project.js';
-import type { Observer } from '../events.js';
-import { inputsOf, isOnlyTime, readingsIn } from './records.js';
+} from '../../domain/errors.ts';
+import { structuralValueOf, reachable } from '../../domain/reachability.ts';
+import type { State } from '../../domain/state.ts';
+import { partsOf, freshTermsOf, shapeOf, type Term, type Value } from '../../domain/values.ts';
+import { caughtErrors, errorsWhere, mark } from '../../engine/errors/error-flow.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { isTakenFrom, PUT_BACK } from '../../engine/collections/queues.ts';
+import { isModelCode } from '../../project/project.ts';
+import type { Observer } from '../events.ts';
+import { inputsOf, isOnlyTime, readingsIn } from './records.ts';
 
 /** The error's handler has added the failed records to a queue from which the next ones are taken. */
 const REQUEUED = newStatus();

@@ -1,7 +1,7 @@
 /* Compares the records of a send with those that an earlier failure has left in doubt. */
-import { has, wasInvalidated, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.js';
-import { isWithin } from '../../domain/sites.js';
-import type { TermOperator } from '../../domain/term-operators.js';
+import { has, wasInvalidated, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { isWithin } from '../../domain/sites.ts';
+import type { TermOperator } from '../../domain/term-operators.ts';
 import {
   libraryNameOf,
   ownersOf,
@@ -9,12 +9,12 @@ import {
   type Term,
   type Value,
   type Values,
-} from '../../domain/values.js';
-import { errorsIn } from '../../engine/errors/error-flow.js';
-import type { OperationEvent } from '../events.js';
-import { hasAdvanced, isInvalidated } from './record-changes.js';
-import { inputsOf, isOnlyTime } from './records.js';
-import { hasSameDestination } from './topics.js';
+} from '../../domain/values.ts';
+import { errorsIn } from '../../engine/errors/error-flow.ts';
+import type { OperationEvent } from '../events.ts';
+import { hasAdvanced, isInvalidated } from './record-changes.ts';
+import { inputsOf, isOnlyTime } from './records.ts';
+import { hasSameDestination } from './topics.ts';
 
 type Likeness = 'same' | 'different' | 'unknown';
 

@@ -1,8 +1,8 @@
 /* The symbolic value of the records that a send carries. */
-import { oncePer } from '../../../support/memoize.js';
-import { profileOf } from '../../../clients/index.js';
-import { structuralValueOf } from '../../domain/reachability.js';
-import type { State } from '../../domain/state.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { profileOf } from '../../../clients/index.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import type { State } from '../../domain/state.ts';
 import {
   Flag,
   hasFlag,
@@ -12,10 +12,10 @@ import {
   type Term,
   type Value,
   type Values,
-} from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { asWritten } from '../../engine/objects/overrides.js';
-import type { ClientCall, OperationEvent } from '../events.js';
+} from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { asWritten } from '../../engine/objects/overrides.ts';
+import type { ClientCall, OperationEvent } from '../events.ts';
 
 /** How a record is delivered is not part of what it is. */
 export const DELIVERY_FIELDS: ReadonlySet<string> = new Set([

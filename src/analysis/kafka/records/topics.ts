@@ -1,8 +1,8 @@
 /* Tells a send to another topic, such as a dead letter, from one that may repeat a failed send. */
-import type { ErrorOrigin, OperationCall } from '../../domain/errors.js';
-import { looksLikeDeadLetter } from '../../name-guesses/records.js';
-import { structuralValueOf } from '../../domain/reachability.js';
-import type { State } from '../../domain/state.js';
+import type { ErrorOrigin, OperationCall } from '../../domain/errors.ts';
+import { looksLikeDeadLetter } from '../../name-guesses/records.ts';
+import { structuralValueOf } from '../../domain/reachability.ts';
+import type { State } from '../../domain/state.ts';
 import {
   fieldNameOf,
   libraryNameOf,
@@ -12,11 +12,11 @@ import {
   untyped,
   type Term,
   type Value,
-} from '../../domain/values.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { spreadsOf } from '../../engine/objects/object-literals.js';
-import { asWritten } from '../../engine/objects/overrides.js';
-import { inputsOf } from './records.js';
+} from '../../domain/values.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { spreadsOf } from '../../engine/objects/object-literals.ts';
+import { asWritten } from '../../engine/objects/overrides.ts';
+import { inputsOf } from './records.ts';
 
 type Destination = OperationCall['destination'];
 

@@ -1,4 +1,4 @@
-import { sameNames, type Library } from './library.js';
+import { sameNames, type Library } from './library.ts';
 
 /**
  * The static functions give native promises. The methods follow finally.js and catch_filter.js of version

@@ -1,6 +1,6 @@
-import { libraryNameOf, type Value } from '../../domain/values.js';
-import { mayHaveRelease } from '../../project/installed/releases.js';
-import type { Library } from './library.js';
+import { libraryNameOf, type Value } from '../../domain/values.ts';
+import { mayHaveRelease } from '../../project/installed/releases.ts';
+import type { Library } from './library.ts';
 
 const CLOSING = 'close-with-grace:().close()';
 

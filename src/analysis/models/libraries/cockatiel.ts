@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 /**
  * Breakers, bulkheads and timeouts run their function once. That they may also refuse to run it shows nothing

@@ -2,7 +2,7 @@
  * Limiters, queues and locks. The analysis has no interleavings, so that each runs its tasks at once and in
  * order.
  */
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 const LOCKS = ['Mutex', 'MutexInterface', 'Semaphore', 'SemaphoreInterface', 'withTimeout', 'tryAcquire'];
 

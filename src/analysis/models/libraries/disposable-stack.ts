@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 /** The built-in stacks that `using` disposes of, as in `stack.defer(() => producer.disconnect())`. */
 export const DISPOSABLE_STACK: Library = {

@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 export const ES_TOOLKIT: Library = {
   source: `

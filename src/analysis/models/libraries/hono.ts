@@ -1,4 +1,4 @@
-import { sameNames, type Library } from './library.js';
+import { sameNames, type Library } from './library.ts';
 
 /**
  * hono 4.13, helper/factory/index.js. The presets `hono/tiny` and `hono/quick` differ only in their router.

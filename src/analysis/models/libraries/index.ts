@@ -1,25 +1,25 @@
-import { ASYNC, ASYNC_EACH } from './async.js';
-import { AWAIT_TO_JS } from './await-to-js.js';
-import { BLUEBIRD } from './bluebird.js';
-import { CLOSE_WITH_GRACE } from './close-with-grace.js';
-import { COCKATIEL } from './cockatiel.js';
-import { CONCURRENCY, PARALLEL_TASKS } from './concurrency.js';
-import { DISPOSABLE_STACK } from './disposable-stack.js';
-import { ES_TOOLKIT } from './es-toolkit.js';
-import { EXPONENTIAL_BACKOFF } from './exponential-backoff.js';
-import { GENERIC_POOL } from './generic-pool.js';
-import { HONO } from './hono.js';
-import type { Library } from './library.js';
-import { MEMBERSHIP } from './membership.js';
-import { NEVERTHROW } from './neverthrow.js';
-import { NODE_RETRY } from './node-retry.js';
-import { NODE } from './node.js';
-import { OPENTELEMETRY } from './opentelemetry.js';
-import { P_RETRY } from './p-retry.js';
-import { P_TIMEOUT } from './p-timeout.js';
-import { RXJS } from './rxjs.js';
-import { TS_PATTERN } from './ts-pattern.js';
-import { TS_RETRY_PROMISE } from './ts-retry-promise.js';
+import { ASYNC, ASYNC_EACH } from './async.ts';
+import { AWAIT_TO_JS } from './await-to-js.ts';
+import { BLUEBIRD } from './bluebird.ts';
+import { CLOSE_WITH_GRACE } from './close-with-grace.ts';
+import { COCKATIEL } from './cockatiel.ts';
+import { CONCURRENCY, PARALLEL_TASKS } from './concurrency.ts';
+import { DISPOSABLE_STACK } from './disposable-stack.ts';
+import { ES_TOOLKIT } from './es-toolkit.ts';
+import { EXPONENTIAL_BACKOFF } from './exponential-backoff.ts';
+import { GENERIC_POOL } from './generic-pool.ts';
+import { HONO } from './hono.ts';
+import type { Library } from './library.ts';
+import { MEMBERSHIP } from './membership.ts';
+import { NEVERTHROW } from './neverthrow.ts';
+import { NODE_RETRY } from './node-retry.ts';
+import { NODE } from './node.ts';
+import { OPENTELEMETRY } from './opentelemetry.ts';
+import { P_RETRY } from './p-retry.ts';
+import { P_TIMEOUT } from './p-timeout.ts';
+import { RXJS } from './rxjs.ts';
+import { TS_PATTERN } from './ts-pattern.ts';
+import { TS_RETRY_PROMISE } from './ts-retry-promise.ts';
 
 export const LIBRARIES: readonly Library[] = [
   ASYNC,

@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 /** The tests for membership in a list, with which a handler can list its errors. */
 export const MEMBERSHIP: Library = {

@@ -1,4 +1,4 @@
-import { sameNames, type Library } from './library.js';
+import { sameNames, type Library } from './library.ts';
 
 /** Awaiting a `ResultAsync` awaits its field `$promise`. */
 export const NEVERTHROW: Library = {

@@ -1,5 +1,5 @@
 /* The package `retry`, and the two that wrap it in promises and share its options. */
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 export const NODE_RETRY: Library = {
   source: `

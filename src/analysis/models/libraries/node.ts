@@ -1,5 +1,5 @@
 /* The modules of Node.js that call, await or throw. */
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 const ASSERT = ['assert:', 'assert/strict:'];
 

@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 /**
  * Since version 7 the hooks receive a context instead of the error.

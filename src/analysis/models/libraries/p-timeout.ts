@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import type { Library } from './library.ts';
 
 /** A timeout does not cancel the operation, so that it is modelled as one that succeeds too late. */
 export const P_TIMEOUT: Library = {

@@ -1,4 +1,4 @@
-import { sameNames, type Library } from './library.js';
+import { sameNames, type Library } from './library.ts';
 
 const OPERATORS = {
   ...sameNames('', ['retry', 'catchError', 'map', 'tap', 'finalize', 'timeout']),

@@ -1,4 +1,4 @@
-import { sameNames, type Library } from './library.js';
+import { sameNames, type Library } from './library.ts';
 
 /** `matchPattern` and the patterns of `P` are natives, in `../patterns.ts`. */
 export const TS_PATTERN: Library = {

@@ -1,4 +1,4 @@
-import { sameNames, type Library } from './library.js';
+import { sameNames, type Library } from './library.ts';
 
 /** The default timeout of a minute bounds the retries too. */
 export const TS_RETRY_PROMISE: Library = {

@@ -3,12 +3,12 @@
  * in the next build.
  */
 import { dirname, resolve } from 'node:path';
-import { COMPILER_MARKS, MAP_COMMENT, MODULE_COMMENT } from '../compiler-marks.js';
-import { fieldsOf, stringsOf, type Fields } from '../resolution/config-file.js';
-import { isFile, readSource, realPathOf } from '../file-system.js';
-import { packageFolderOf } from '../resolution/manifest.js';
-import { projectRootOf } from '../resolution/project-root.js';
-import { findByPath, findUnbuilt, isDeclaration } from '../resolution/source-paths.js';
+import { COMPILER_MARKS, MAP_COMMENT, MODULE_COMMENT } from '../compiler-marks.ts';
+import { fieldsOf, stringsOf, type Fields } from '../resolution/config-file.ts';
+import { isFile, readSource, realPathOf } from '../file-system.ts';
+import { packageFolderOf } from '../resolution/manifest.ts';
+import { projectRootOf } from '../resolution/project-root.ts';
+import { findByPath, findUnbuilt, isDeclaration } from '../resolution/source-paths.ts';
 
 function hasBundledSource(text: string, file: string, cwd: string): boolean {
   const source = MODULE_COMMENT.exec(text)?.[1];

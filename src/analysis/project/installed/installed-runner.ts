@@ -1,6 +1,6 @@
 /* Recognises a printed runner in an installed package. */
-import { installedPackageOf } from './installed-paths.js';
-import { runnerCommentIn, type RunnerComment } from '../runner-comment.js';
+import { installedPackageOf } from './installed-paths.ts';
+import { runnerCommentIn, type RunnerComment } from '../runner-comment.ts';
 
 /** Code that every runner has. */
 const RUNNER_CODE = ['function createTransactionRunner(', 'createProducer must return a new producer'];

@@ -1,18 +1,18 @@
 /* Decides which installed packages are read like the project's own code, and why one of them cannot be. */
 import { join, resolve } from 'node:path';
-import { mentionsProducer } from '../../name-guesses/kafka.js';
-import { CLIENT_PACKAGES, isClientPackage } from '../../../clients/packages.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import { MAX_FILE_BYTES, MAX_INSTALLED_FILES, MAX_SCANNED_BYTES } from '../../coverage-limits.js';
-import { stringsOf } from '../resolution/config-file.js';
-import { perSnapshot } from '../snapshot.js';
-import { scanFile } from '../file-scan.js';
-import { entriesIn, isFile, isInside, readSource, versionOf } from '../file-system.js';
-import { isMinified } from '../generated-code.js';
-import { installedPackageOf } from './installed-paths.js';
-import { dependenciesIn, manifestIn, mappedTargets } from '../resolution/manifest.js';
-import { findFirst, findModule, isDeclaration } from '../resolution/source-paths.js';
-import { NEST_TRANSPORT, requiresClient, wrapsClient } from './wrapper-manifests.js';
+import { mentionsProducer } from '../../name-guesses/kafka.ts';
+import { CLIENT_PACKAGES, isClientPackage } from '../../../clients/packages.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { MAX_FILE_BYTES, MAX_INSTALLED_FILES, MAX_SCANNED_BYTES } from '../../coverage-limits.ts';
+import { stringsOf } from '../resolution/config-file.ts';
+import { perSnapshot } from '../snapshot.ts';
+import { scanFile } from '../file-scan.ts';
+import { entriesIn, isFile, isInside, readSource, versionOf } from '../file-system.ts';
+import { isMinified } from '../generated-code.ts';
+import { installedPackageOf } from './installed-paths.ts';
+import { dependenciesIn, manifestIn, mappedTargets } from '../resolution/manifest.ts';
+import { findFirst, findModule, isDeclaration } from '../resolution/source-paths.ts';
+import { NEST_TRANSPORT, requiresClient, wrapsClient } from './wrapper-manifests.ts';
 
 const SCRIPT = /\.[cm]?[jt]sx?$/;
 

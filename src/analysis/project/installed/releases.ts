@@ -1,11 +1,11 @@
 /* Which releases of a dependency a file may run with. */
 import { dirname } from 'node:path';
-import { fieldsOf } from '../resolution/config-file.js';
-import { foldersUpTo } from '../file-system.js';
-import { loadLibrary } from '../load-library.js';
-import { majorVersionOf, manifestIn } from '../resolution/manifest.js';
-import { installedFolderOf } from '../resolution/packages.js';
-import { declaredRange } from '../resolution/project-root.js';
+import { fieldsOf } from '../resolution/config-file.ts';
+import { foldersUpTo } from '../file-system.ts';
+import { loadLibrary } from '../load-library.ts';
+import { majorVersionOf, manifestIn } from '../resolution/manifest.ts';
+import { installedFolderOf } from '../resolution/packages.ts';
+import { declaredRange } from '../resolution/project-root.ts';
 
 /** A range of versions in semver's syntax; undefined for what is none, such as `catalog:` or a URL. */
 function readRange(range: unknown): string | undefined {

@@ -1,9 +1,9 @@
 /* What the package.json of an installed package says about its use of a client. */
 import { readFileSync } from 'node:fs';
-import { CLIENT_PACKAGES, isClientPackage } from '../../../clients/packages.js';
-import { fieldsOf } from '../resolution/config-file.js';
-import { observed } from '../snapshot.js';
-import { dependenciesIn, manifestIn, manifestProblemIn } from '../resolution/manifest.js';
+import { CLIENT_PACKAGES, isClientPackage } from '../../../clients/packages.ts';
+import { fieldsOf } from '../resolution/config-file.ts';
+import { observed } from '../snapshot.ts';
+import { dependenciesIn, manifestIn, manifestProblemIn } from '../resolution/manifest.ts';
 
 /** Many packages depend on this for transports other than Kafka. */
 export const NEST_TRANSPORT = '@nestjs/microservices';

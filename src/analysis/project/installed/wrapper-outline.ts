@@ -3,10 +3,10 @@
  * that uses none of them need not parse it. The estimate may have too many names; selection/reach.ts has the
  * exact ones.
  */
-import { lazy } from '../../../support/memoize.js';
-import { readSource } from '../file-system.js';
-import { mentions } from '../scan.js';
-import { splitAt, statementsIn, tokenTreesOf, type TokenTree } from '../token-tree.js';
+import { lazy } from '../../../support/memoize.ts';
+import { readSource } from '../file-system.ts';
+import { mentions } from '../scan.ts';
+import { splitAt, statementsIn, tokenTreesOf, type TokenTree } from '../token-tree.ts';
 
 const CLIENT_METHODS = ['transaction', 'beginTransaction', 'sendOffsets', 'sendOffsetsToTransaction'];
 

@@ -2,8 +2,8 @@
  * Reads configuration files. A file that is missing or broken is no configuration, and any field may have any
  * type.
  */
-import { readSource } from '../file-system.js';
-import { loadLibrary } from '../load-library.js';
+import { readSource } from '../file-system.ts';
+import { loadLibrary } from '../load-library.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 

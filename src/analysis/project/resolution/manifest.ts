@@ -1,9 +1,9 @@
 /* What a package.json declares. */
 import { join } from 'node:path';
-import { fieldsOf, type Fields } from './config-file.js';
-import { perSnapshot } from '../snapshot.js';
-import { foldersUpTo, readSource } from '../file-system.js';
-import { loadLibrary } from '../load-library.js';
+import { fieldsOf, type Fields } from './config-file.ts';
+import { perSnapshot } from '../snapshot.ts';
+import { foldersUpTo, readSource } from '../file-system.ts';
+import { loadLibrary } from '../load-library.ts';
 
 const RUN_TIME_FIELDS = ['peerDependencies', 'dependencies', 'optionalDependencies'];
 const DEPENDENCY_FIELDS = ['peerDependencies', 'devDependencies', 'dependencies', 'optionalDependencies'];

@@ -1,11 +1,11 @@
 /* What can be known of a package that Yarn's Plug'n'Play keeps in an archive. */
 import { join } from 'node:path';
-import { isClientPackage } from '../../../clients/packages.js';
-import { MAX_SCANNED_BYTES } from '../../coverage-limits.js';
-import { perSnapshot } from '../snapshot.js';
-import { foldersUpTo, isFile, readSource } from '../file-system.js';
-import { splitSpecifier } from './manifest.js';
-import { NEST_TRANSPORT } from '../installed/wrapper-manifests.js';
+import { isClientPackage } from '../../../clients/packages.ts';
+import { MAX_SCANNED_BYTES } from '../../coverage-limits.ts';
+import { perSnapshot } from '../snapshot.ts';
+import { foldersUpTo, isFile, readSource } from '../file-system.ts';
+import { splitSpecifier } from './manifest.ts';
+import { NEST_TRANSPORT } from '../installed/wrapper-manifests.ts';
 
 /**
  * A dependency in an entry of yarn.lock, and the `optional: true` that may follow it in

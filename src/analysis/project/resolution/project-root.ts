@@ -1,9 +1,9 @@
 /* Finds the project that a file belongs to. No source outside of its root is read. */
 import { dirname, join } from 'node:path';
-import { perSnapshot } from '../snapshot.js';
-import { exists, foldersUpTo, isInside } from '../file-system.js';
-import { dependenciesIn, manifestIn, manifestProblemIn } from './manifest.js';
-import { isWorkspaceRoot, memberFoldersOf } from './workspace.js';
+import { perSnapshot } from '../snapshot.ts';
+import { exists, foldersUpTo, isInside } from '../file-system.ts';
+import { dependenciesIn, manifestIn, manifestProblemIn } from './manifest.ts';
+import { isWorkspaceRoot, memberFoldersOf } from './workspace.ts';
 
 /** The nearest root of a repository, or of a workspace that is not itself a member of one. */
 const markedRootOf = perSnapshot((folder): string | undefined => {

@@ -5,12 +5,12 @@
  */
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { onceByKey } from '../../../support/memoize.js';
-import { isClientPackage } from '../../../clients/packages.js';
-import { stringsOf } from './config-file.js';
-import { perProject } from '../snapshot.js';
-import { isFile, isInside } from '../file-system.js';
-import { installedPackageOf } from '../installed/installed-paths.js';
+import { onceByKey } from '../../../support/memoize.ts';
+import { isClientPackage } from '../../../clients/packages.ts';
+import { stringsOf } from './config-file.ts';
+import { perProject } from '../snapshot.ts';
+import { isFile, isInside } from '../file-system.ts';
+import { installedPackageOf } from '../installed/installed-paths.ts';
 import {
   declarationsBeside,
   findUnsearchedTransaction,
@@ -19,10 +19,10 @@ import {
   unreadableBehind,
   type Obstacle,
   type UnreadableFile,
-} from '../installed/installed-wrappers.js';
-import { dependenciesIn, manifestIn, mappedTargets, packageFolderOf, splitSpecifier } from './manifest.js';
-import { findPackage, installedFolderOf, isOwnPath } from './packages.js';
-import { archivedWrappersFor } from './plug-and-play.js';
+} from '../installed/installed-wrappers.ts';
+import { dependenciesIn, manifestIn, mappedTargets, packageFolderOf, splitSpecifier } from './manifest.ts';
+import { findPackage, installedFolderOf, isOwnPath } from './packages.ts';
+import { archivedWrappersFor } from './plug-and-play.ts';
 import {
   findFirst,
   findInPackage,
@@ -32,10 +32,10 @@ import {
   preferCode,
   findByPath,
   isDeclaration,
-} from './source-paths.js';
-import { tsconfigOf, type Tsconfig } from './tsconfig.js';
-import { workspaceErrorOf } from './workspace.js';
-import { hasInvalidManifest, mayWrapClient, requiresClient } from '../installed/wrapper-manifests.js';
+} from './source-paths.ts';
+import { tsconfigOf, type Tsconfig } from './tsconfig.ts';
+import { workspaceErrorOf } from './workspace.ts';
+import { hasInvalidManifest, mayWrapClient, requiresClient } from '../installed/wrapper-manifests.ts';
 
 export type ImportTarget =
   | { readonly kind: 'file'; readonly file: string }

@@ -1,11 +1,11 @@
 /* Finds the source file behind a path that an import or a manifest names. */
 import { extname, join, relative, sep } from 'node:path';
-import { relativePath } from '../../../support/relative-path.js';
-import { stringsOf } from './config-file.js';
-import { perSnapshot } from '../snapshot.js';
-import { isFile, isFolder, isInside, realPathOf } from '../file-system.js';
-import { manifestIn } from './manifest.js';
-import { tsconfigsIn } from './tsconfig.js';
+import { relativePath } from '../../../support/relative-path.ts';
+import { stringsOf } from './config-file.ts';
+import { perSnapshot } from '../snapshot.ts';
+import { isFile, isFolder, isInside, realPathOf } from '../file-system.ts';
+import { manifestIn } from './manifest.ts';
+import { tsconfigsIn } from './tsconfig.ts';
 
 const EXTENSIONS = ['.ts', '.tsx', '.js', '.jsx', '.mts', '.cts', '.mjs', '.cjs', '.d.ts'];
 

@@ -4,13 +4,13 @@
  * the library then rejects the whole file.
  */
 import { dirname, join, resolve, sep } from 'node:path';
-import { reachableFrom } from '../../../support/work-list.js';
-import { fieldsOf, readConfig, stringsOf, type Fields } from './config-file.js';
-import { perProject } from '../snapshot.js';
-import { foldersUpTo, isFile, isInside, namesInFolder, realPathOf } from '../file-system.js';
-import { loadLibrary } from '../load-library.js';
-import { manifestIn, mappedTargets, splitSpecifier } from './manifest.js';
-import { findPackage, installedFolderOf } from './packages.js';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { fieldsOf, readConfig, stringsOf, type Fields } from './config-file.ts';
+import { perProject } from '../snapshot.ts';
+import { foldersUpTo, isFile, isInside, namesInFolder, realPathOf } from '../file-system.ts';
+import { loadLibrary } from '../load-library.ts';
+import { manifestIn, mappedTargets, splitSpecifier } from './manifest.ts';
+import { findPackage, installedFolderOf } from './packages.ts';
 
 /** The options that bear on resolution and on what a fix may write. All paths are absolute. */
 export interface Tsconfig {

@@ -1,11 +1,11 @@
 /* Workspaces of npm, Yarn, Bun, pnpm and Lerna. */
 import { dirname, join } from 'node:path';
-import { reachableFrom } from '../../../support/work-list.js';
-import { fieldsOf, readConfig, stringsOf, yamlErrorOf } from './config-file.js';
-import { observed, perSnapshot } from '../snapshot.js';
-import { isFile, realPathOf } from '../file-system.js';
-import { loadLibrary } from '../load-library.js';
-import { manifestIn } from './manifest.js';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { fieldsOf, readConfig, stringsOf, yamlErrorOf } from './config-file.ts';
+import { observed, perSnapshot } from '../snapshot.ts';
+import { isFile, realPathOf } from '../file-system.ts';
+import { loadLibrary } from '../load-library.ts';
+import { manifestIn } from './manifest.ts';
 
 export const PNPM_WORKSPACE = 'pnpm-workspace.yaml';
 

@@ -1,15 +1,15 @@
 /* The calls of a module that may run a transaction, through an import or through an injected publisher. */
-import { looksLikeLogLevel } from '../../name-guesses/logging.js';
-import { onceByKey } from '../../../support/memoize.js';
-import type { IrModule } from '../../ir/instructions.js';
-import { exportersOfImport } from '../../project/source-files.js';
-import { Access, callRolesOfNames, type CallRoles } from '../../selection/access.js';
-import { isCommonName } from '../../selection/names/common-names.js';
-import { injectedNamesIn } from '../../selection/injection/injected-names.js';
-import { importedAccess, reachOf } from '../../selection/reach.js';
-import { injectableNames, recipientFunctionsIn } from '../../selection/injection/recipients.js';
-import { perScope, type ProjectScope } from '../../selection/scope.js';
-import { unrelatedCallTest } from '../../selection/names/unrelated-imports.js';
+import { looksLikeLogLevel } from '../../name-guesses/logging.ts';
+import { onceByKey } from '../../../support/memoize.ts';
+import type { IrModule } from '../../ir/instructions.ts';
+import { exportersOfImport } from '../../project/source-files.ts';
+import { Access, callRolesOfNames, type CallRoles } from '../../selection/access.ts';
+import { isCommonName } from '../../selection/names/common-names.ts';
+import { injectedNamesIn } from '../../selection/injection/injected-names.ts';
+import { importedAccess, reachOf } from '../../selection/reach.ts';
+import { injectableNames, recipientFunctionsIn } from '../../selection/injection/recipients.ts';
+import { perScope, type ProjectScope } from '../../selection/scope.ts';
+import { unrelatedCallTest } from '../../selection/names/unrelated-imports.ts';
 
 const injectableBy = perScope((scope) => onceByKey((file: string) => new Set(injectableNames(scope)(file))));
 

@@ -1,13 +1,13 @@
 /* Lists what the user has to check by hand where the step budget has cut the analysis of a caller. */
-import { isOfTransaction } from '../../domain/errors.js';
-import { encloses, entrySiteOf, type Site } from '../../domain/sites.js';
-import type { IrFunction, Location } from '../../ir/instructions.js';
-import type { Concern, UncheckedCall } from '../../result.js';
-import { namesBegin } from '../../selection/relevance.js';
-import type { Run } from '../runs/run-checks.js';
-import { isWorthNoting, type Hazard } from './hazards.js';
-import type { CallerLayer } from './layers.js';
-import { combined, Obligation, OPEN_ENDED } from './obligations.js';
+import { isOfTransaction } from '../../domain/errors.ts';
+import { encloses, entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { IrFunction, Location } from '../../ir/instructions.ts';
+import type { Concern, UncheckedCall } from '../../result.ts';
+import { namesBegin } from '../../selection/relevance.ts';
+import type { Run } from '../runs/run-checks.ts';
+import { isWorthNoting, type Hazard } from './hazards.ts';
+import type { CallerLayer } from './layers.ts';
+import { combined, Obligation, OPEN_ENDED } from './obligations.ts';
 
 interface CutEntry {
   readonly at: Location;

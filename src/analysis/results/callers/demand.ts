@@ -2,27 +2,27 @@
  * Decides which functions of a caller are executed: those with a hazard, their callers and their callbacks.
  * The others are assumed to add no finding.
  */
-import { NAMES_KAFKA_ERROR } from '../../name-guesses/errors.js';
-import { oncePer } from '../../../support/memoize.js';
-import { LIFECYCLE_METHODS, looksLikeClientCode } from '../../name-guesses/clients.js';
-import { encloses } from '../../domain/sites.js';
-import type { IrFunction, IrModule } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { readSource } from '../../project/file-system.js';
-import { mayCall, withoutCommentLines } from '../../project/scan.js';
-import { namesClient } from '../../project/source-files.js';
-import { spellingOf } from '../../project/spelling.js';
-import { callRolesOfNames } from '../../selection/access.js';
-import { relevanceOf } from '../../selection/relevance.js';
-import { isTransactionFile, reachesTransactionFile } from '../../selection/transaction-files.js';
-import type { Subject } from '../../selection/scope.js';
-import { surroundingsOf } from '../../selection/injection/surroundings.js';
-import { callRolesIn } from './call-roles.js';
-import { hazardsOf, isWorthNoting, type Hazard } from './hazards.js';
-import { CallerLayer } from './layers.js';
-import { Obligation, OPEN_ENDED } from './obligations.js';
-import type { Publishers } from './publishers.js';
-import { usesAmong } from './uses.js';
+import { NAMES_KAFKA_ERROR } from '../../name-guesses/errors.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import { LIFECYCLE_METHODS, looksLikeClientCode } from '../../name-guesses/clients.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { IrFunction, IrModule } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { readSource } from '../../project/file-system.ts';
+import { mayCall, withoutCommentLines } from '../../project/scan.ts';
+import { namesClient } from '../../project/source-files.ts';
+import { spellingOf } from '../../project/spelling.ts';
+import { callRolesOfNames } from '../../selection/access.ts';
+import { relevanceOf } from '../../selection/relevance.ts';
+import { isTransactionFile, reachesTransactionFile } from '../../selection/transaction-files.ts';
+import type { Subject } from '../../selection/scope.ts';
+import { surroundingsOf } from '../../selection/injection/surroundings.ts';
+import { callRolesIn } from './call-roles.ts';
+import { hazardsOf, isWorthNoting, type Hazard } from './hazards.ts';
+import { CallerLayer } from './layers.ts';
+import { Obligation, OPEN_ENDED } from './obligations.ts';
+import type { Publishers } from './publishers.ts';
+import { usesAmong } from './uses.ts';
 
 /** Tests turn the filter off, to compare the reports. */
 export const CALLER_FILTER = { isOn: true };

@@ -1,6 +1,6 @@
 /* Finds the functions that may test which error they have caught. Such a test may never be true. */
-import type { Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import { Flow, keyName, methodNameOf, type FlowCode } from '../../selection/flow.js';
+import type { Call, IrFunction, IrModule } from '../../ir/instructions.ts';
+import { Flow, keyName, methodNameOf, type FlowCode } from '../../selection/flow.ts';
 
 /** The fact that a value may be a caught error. */
 const ERROR = 1;

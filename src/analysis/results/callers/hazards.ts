@@ -2,20 +2,20 @@
  * Finds, without executing a caller, the calls with which it can break an obligation. A wrong answer would
  * hide a mistake, so any doubt counts as a hazard.
  */
-import { NAMES_KAFKA_ERROR } from '../../name-guesses/errors.js';
-import { lazy } from '../../../support/memoize.js';
-import type { Decorator } from '../../ir/instructions.js';
-import { isReturnedAtOnce } from '../../ir/uses.js';
-import { isNonBlockingMiddleware } from '../../models/frameworks.js';
-import { readSource } from '../../project/file-system.js';
-import type { Concern } from '../../result.js';
-import { relevanceOf } from '../../selection/relevance.js';
-import { functionsTestingErrors } from './error-tests.js';
-import { withCaughtErrors, type CallerLayer } from './layers.js';
-import { Obligation, OPEN_ENDED } from './obligations.js';
-import { mayEndInReceipt, mayPrecedeReceipt } from './receipt-calls.js';
-import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.js';
-import { callsAfter, isLocalCall, isLogging, maySwallowErrors, type CallUse } from './uses.js';
+import { NAMES_KAFKA_ERROR } from '../../name-guesses/errors.ts';
+import { lazy } from '../../../support/memoize.ts';
+import type { Decorator } from '../../ir/instructions.ts';
+import { isReturnedAtOnce } from '../../ir/uses.ts';
+import { isNonBlockingMiddleware } from '../../models/frameworks.ts';
+import { readSource } from '../../project/file-system.ts';
+import type { Concern } from '../../result.ts';
+import { relevanceOf } from '../../selection/relevance.ts';
+import { functionsTestingErrors } from './error-tests.ts';
+import { withCaughtErrors, type CallerLayer } from './layers.ts';
+import { Obligation, OPEN_ENDED } from './obligations.ts';
+import { mayEndInReceipt, mayPrecedeReceipt } from './receipt-calls.ts';
+import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.ts';
+import { callsAfter, isLocalCall, isLogging, maySwallowErrors, type CallUse } from './uses.ts';
 
 export interface Hazard {
   readonly kind: Concern;

@@ -7,18 +7,18 @@
  * Callees are found by name, in the nearest imports. A call of anything else has the obligations of all
  * publishers that its file can reach.
  */
-import { onceByKey, oncePer } from '../../../support/memoize.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import { encloses, type Site } from '../../domain/sites.js';
-import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { isModelCode } from '../../project/project.js';
-import { exportersOfImport } from '../../project/source-files.js';
-import { importedAccess } from '../../selection/reach.js';
-import { dependenciesOf } from '../../selection/transaction-files.js';
-import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.js';
-import type { PublisherCallee, Publishers } from './publishers.js';
-import { onlyPublishes } from './receipt-calls.js';
-import { goesOnAfterError, hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.js';
+import { onceByKey, oncePer } from '../../../support/memoize.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { encloses, type Site } from '../../domain/sites.ts';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { isModelCode } from '../../project/project.ts';
+import { exportersOfImport } from '../../project/source-files.ts';
+import { importedAccess } from '../../selection/reach.ts';
+import { dependenciesOf } from '../../selection/transaction-files.ts';
+import { ALL_OBLIGATIONS, combined, Obligation } from './obligations.ts';
+import type { PublisherCallee, Publishers } from './publishers.ts';
+import { onlyPublishes } from './receipt-calls.ts';
+import { goesOnAfterError, hidesErrors, isLocalCall, readsResult, usesAmong, type CallUse } from './uses.ts';
 
 export const layersOf = oncePer((publishers: Publishers) =>
   oncePer((module: IrModule): CallerLayer => {
@@ -41,13 +41,22 @@ export class CallerLayer {
   /** The obligations of each function. One that is being computed has all, which ends a recursion. */
   readonly #known = new Map<IrFunction, number>();
 
+  readonly module: IrModule;
+  readonly uses: readonly CallUse[];
+  private readonly sources: readonly string[];
+  readonly publishers: Publishers;
+
   /** @param sources - The files from which it may get a publisher. */
   constructor(
-    readonly module: IrModule,
-    readonly uses: readonly CallUse[],
-    private readonly sources: readonly string[],
-    readonly publishers: Publishers,
+    module: IrModule,
+    uses: readonly CallUse[],
+    sources: readonly string[],
+    publishers: Publishers,
   ) {
+    this.module = module;
+    this.uses = uses;
+    this.sources = sources;
+    this.publishers = publishers;
     this.allObligations = publishers.obligationsOfFiles(publishers.behind(sources));
     this.importsPublisher = sources.some((file) => publishers.has(file));
   }

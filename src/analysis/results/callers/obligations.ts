@@ -3,12 +3,12 @@
  * errors and keeps its shared producer, for example, leaves them `HandleErrors`, `Recover` and, if it has no
  * queue, `Serialise`. Callers that cannot break any of these need not be executed (see hazards.ts).
  */
-import { isGone } from '../../checks/recovery/fates/fate.js';
-import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import type { FateRecord } from '../runs/producer-fates.js';
-import type { Run } from '../runs/run-checks.js';
+import { isGone } from '../../checks/recovery/fates/fate.ts';
+import { isOfTransaction, type OperationCall } from '../../domain/errors.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import type { FateRecord } from '../runs/producer-fates.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 /** What a function that runs a transaction leaves to its callers, as a bit set. */
 export const Obligation = {

@@ -1,15 +1,15 @@
 /* The files with a transaction, and what their functions leave to callers. */
-import { onceByKey, oncePer } from '../../../support/memoize.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import { encloses } from '../../domain/sites.js';
-import type { IrFunction, IrModule, Location } from '../../ir/instructions.js';
-import { loadModule } from '../../project/parse.js';
-import { isOwnPath } from '../../project/resolution/packages.js';
-import { importedAccess, reachOf } from '../../selection/reach.js';
-import { BEGIN_METHODS, relevanceOf } from '../../selection/relevance.js';
-import { dependenciesOf, reachesTransactionFile } from '../../selection/transaction-files.js';
-import type { ProjectScope } from '../../selection/scope.js';
-import { ALL_OBLIGATIONS, combined, type Obligations } from './obligations.js';
+import { onceByKey, oncePer } from '../../../support/memoize.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { IrFunction, IrModule, Location } from '../../ir/instructions.ts';
+import { loadModule } from '../../project/parse.ts';
+import { isOwnPath } from '../../project/resolution/packages.ts';
+import { importedAccess, reachOf } from '../../selection/reach.ts';
+import { BEGIN_METHODS, relevanceOf } from '../../selection/relevance.ts';
+import { dependenciesOf, reachesTransactionFile } from '../../selection/transaction-files.ts';
+import type { ProjectScope } from '../../selection/scope.ts';
+import { ALL_OBLIGATIONS, combined, type Obligations } from './obligations.ts';
 
 /** What only executing a module can tell. */
 export interface Contracts {
@@ -29,10 +29,13 @@ export interface PublisherCallee {
 }
 
 export class Publishers {
-  constructor(
-    readonly scope: ProjectScope,
-    readonly contracts: Contracts,
-  ) {}
+  readonly scope: ProjectScope;
+  readonly contracts: Contracts;
+
+  constructor(scope: ProjectScope, contracts: Contracts) {
+    this.scope = scope;
+    this.contracts = contracts;
+  }
 
   /** Whether a file is a publisher. */
   readonly has = onceByKey((file: string): boolean => this.contracts.hasTransaction(file));

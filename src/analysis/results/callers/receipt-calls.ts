@@ -2,15 +2,15 @@
  * Finds, without executing a caller, whether it may give a receipt for the records of a call. Most callers of
  * a publisher that hides its failures give none, and executing them all would double the work.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { encloses } from '../../domain/sites.js';
-import type { Call, IrFunction, Operand, Register } from '../../ir/instructions.js';
-import { assignedRegisterOf, operandsOf } from '../../ir/liveness.js';
-import { allInstructionsOf, calleeNameOf, isCalledForEffect } from '../../ir/uses.js';
-import { looksLikeAlert, looksLikeOtherDelivery } from '../../name-guesses/alerts.js';
-import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.js';
-import { looksLikeCompletion, looksLikeResponse } from '../../name-guesses/responses.js';
-import { callsAfter, callsIn, isLogging, type CallUse } from './uses.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { Call, IrFunction, Operand, Register } from '../../ir/instructions.ts';
+import { assignedRegisterOf, operandsOf } from '../../ir/liveness.ts';
+import { allInstructionsOf, calleeNameOf, isCalledForEffect } from '../../ir/uses.ts';
+import { looksLikeAlert, looksLikeOtherDelivery } from '../../name-guesses/alerts.ts';
+import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
+import { looksLikeCompletion, looksLikeResponse } from '../../name-guesses/responses.ts';
+import { callsAfter, callsIn, isLogging, type CallUse } from './uses.ts';
 
 /** A parameter's register, a variable of an enclosing function, or an instruction that gets new data. */
 type Source = Register | object;

@@ -1,14 +1,14 @@
 /* Decides from the control flow alone whether a call may be made again after a failure. */
-import { oncePer } from '../../../support/memoize.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import { looksLikeCallingOnce } from '../../name-guesses/control-flow.js';
-import { looksLikeLogging } from '../../name-guesses/logging.js';
-import { encloses } from '../../domain/sites.js';
-import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import { calleeNameOf, getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.js';
-import { callRolesOfNames } from '../../selection/access.js';
-import { keyName } from '../../selection/flow.js';
-import { callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type CallUse } from './uses.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { looksLikeCallingOnce } from '../../name-guesses/control-flow.ts';
+import { looksLikeLogging } from '../../name-guesses/logging.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { Block, Call, IrFunction, IrModule } from '../../ir/instructions.ts';
+import { calleeNameOf, getsElement, instructionsOf, isInspected, isReturnedAtOnce } from '../../ir/uses.ts';
+import { callRolesOfNames } from '../../selection/access.ts';
+import { keyName } from '../../selection/flow.ts';
+import { callsAfter, callsIn, successorsWithHandlerOf, usesAmong, type CallUse } from './uses.ts';
 
 /** The calls that may queue the work again. Inside a loop, so may one that adds to the loop's list. */
 const REQUEUING = /^(?:emit|unshift)$/;

@@ -1,17 +1,17 @@
 /* The calls of a module that may run a transaction, with their places in its control flow. */
-import { reachableFrom } from '../../../support/work-list.js';
-import { looksLikeLogging } from '../../name-guesses/logging.js';
-import { encloses } from '../../domain/sites.js';
-import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
-import { successorsOf } from '../../ir/liveness.js';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { looksLikeLogging } from '../../name-guesses/logging.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.ts';
+import { successorsOf } from '../../ir/liveness.ts';
 import {
   allInstructionsOf,
   calleeNameOf,
   instructionsOf,
   isCallersOutcome,
   isUnused,
-} from '../../ir/uses.js';
-import { CallRole, type CallRoles } from '../../selection/access.js';
+} from '../../ir/uses.ts';
+import { CallRole, type CallRoles } from '../../selection/access.ts';
 
 export interface CallUse {
   readonly call: Call;

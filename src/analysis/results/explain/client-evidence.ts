@@ -1,13 +1,13 @@
 /* Says how the analysis has decided which client a transaction belongs to. */
-import { userSite } from '../../checks/queries/report-sites.js';
-import type { OperationCall } from '../../domain/errors.js';
-import { ownersOf } from '../../domain/values.js';
-import type { Assumptions } from '../../kafka/recognition/inference.js';
-import { isInRunner } from '../../kafka/runner.js';
-import { wrapperShape } from '../../kafka/wrappers.js';
-import type { Settings } from '../../../settings.js';
-import type { ClientEvidence } from '../../explanation.js';
-import type { Recording } from './stops.js';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import type { OperationCall } from '../../domain/errors.ts';
+import { ownersOf } from '../../domain/values.ts';
+import type { Assumptions } from '../../kafka/recognition/inference.ts';
+import { isInRunner } from '../../kafka/runner.ts';
+import { wrapperShape } from '../../kafka/wrappers.ts';
+import type { Settings } from '../../../settings.ts';
+import type { ClientEvidence } from '../../explanation.ts';
+import type { Recording } from './stops.ts';
 
 export function clientEvidenceOf(
   { site, producer, table: { client } }: OperationCall,

@@ -2,31 +2,31 @@
  * Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder
  * changes no state, so that the run is the one that the rules see.
  */
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../../support/syntax/estree.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import { isOfTransaction, type OperationCall } from '../../domain/errors.js';
-import { recoveryNamedBy } from '../../name-guesses/recovery.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { IrModule, Location } from '../../ir/instructions.js';
-import { lowerModule, type ModuleSource } from '../../ir/lower.js';
-import { printModule } from '../../ir/print.js';
-import { unresolvedImportsOf } from '../../project/project.js';
-import { clientEvidenceOf } from './client-evidence.js';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../../support/syntax/estree.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { isOfTransaction, type OperationCall } from '../../domain/errors.ts';
+import { recoveryNamedBy } from '../../name-guesses/recovery.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { IrModule, Location } from '../../ir/instructions.ts';
+import { lowerModule, type ModuleSource } from '../../ir/lower.ts';
+import { printModule } from '../../ir/print.ts';
+import { unresolvedImportsOf } from '../../project/project.ts';
+import { clientEvidenceOf } from './client-evidence.ts';
 import type {
   DroppedFindings,
   ExplainedTransaction,
   Explanation,
   Stop,
   StopReason,
-} from '../../explanation.js';
-import { nodeOf, type Nodes } from '../findings/findings.js';
-import { locationKey } from '../line-key.js';
-import type { Analysis } from '../../result.js';
-import { runWithContracts } from '../runs/contracts.js';
-import type { Environment, Run } from '../runs/run-checks.js';
-import { limitedChecksOf } from './limited-checks.js';
-import { newRecording, recordStops, type RecordedStop } from './stops.js';
-import { reportedFor } from '../map/transactions.js';
+} from '../../explanation.ts';
+import { nodeOf, type Nodes } from '../findings/findings.ts';
+import { locationKey } from '../line-key.ts';
+import type { Analysis } from '../../result.ts';
+import { runWithContracts } from '../runs/contracts.ts';
+import type { Environment, Run } from '../runs/run-checks.ts';
+import { limitedChecksOf } from './limited-checks.ts';
+import { newRecording, recordStops, type RecordedStop } from './stops.ts';
+import { reportedFor } from '../map/transactions.ts';
 
 /** The source text of the callee or the test at a site. */
 type TextAt = (site: Site) => string | undefined;

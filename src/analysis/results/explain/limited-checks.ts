@@ -2,11 +2,11 @@
  * Lists the checks that are off for a transaction, or that check less. The lists follow from `KINDS` and the
  * client's profile, so a check leaves them once the profile has what it needs.
  */
-import { isUnidentified, possibleClients } from '../../../clients/derived-facts.js';
-import { profileOf, type ClientId } from '../../../clients/index.js';
-import { KINDS, type FindingKind } from '../../checks/finding-kind.js';
-import type { OperationCall } from '../../domain/errors.js';
-import type { ClientEvidence, LimitedChecks } from '../../explanation.js';
+import { isUnidentified, possibleClients } from '../../../clients/derived-facts.ts';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
+import { KINDS, type FindingKind } from '../../checks/finding-kind.ts';
+import type { OperationCall } from '../../domain/errors.ts';
+import type { ClientEvidence, LimitedChecks } from '../../explanation.ts';
 
 const NEEDING_CONSUMER: readonly FindingKind[] = ['auto-commit', 'missing-rewind', 'missing-offsets'];
 

@@ -1,10 +1,10 @@
 /* Finds the tests at which all errors take the same side, so that the other side is never analysed. */
-import type { ErrorOrigin } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { Flag, hasFlag } from '../../domain/values.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import type { Observer } from '../../kafka/events.js';
-import { isModelCode } from '../../project/project.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { Flag, hasFlag } from '../../domain/values.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { isModelCode } from '../../project/project.ts';
 
 /** Returns an observer that calls `note` for each error at such a test, once all paths have run. */
 export function oneSidedTests(

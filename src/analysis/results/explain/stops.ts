@@ -2,30 +2,30 @@
  * Records where the analysis stops following an error or a transaction. Escapes are noted when they happen,
  * doubts and reactions where paths end.
  */
-import type { RowId } from '../../../taxonomy/index.js';
-import { certainOrigins, type CheckContext } from '../../checks/check.js';
-import type { SilenceReason } from '../../checks/silence-reason.js';
-import type { Ending } from '../../checks/recovery/fates/fate.js';
-import { silenceReasonFor } from '../../checks/recovery/fates/path-effects.js';
-import { nestingOf, DoubtReason } from '../../domain/doubts.js';
-import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.js';
-import { isActive, type Session } from '../../domain/sessions.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { State } from '../../domain/state.js';
-import type { Value } from '../../domain/values.js';
-import { rowsIn } from '../../domain/variants.js';
-import { consumerPolledBy } from '../../kafka/consumers/polled-consumers.js';
-import { errorsIn } from '../../engine/errors/error-flow.js';
-import type { Entry, Exit } from '../../engine/interpreter.js';
-import { isRedelivering } from '../../kafka/consumers/consumers.js';
-import { lastingVariants } from '../../kafka/errors/effects.js';
-import type { Observer } from '../../kafka/events.js';
-import { isPeriodicSend } from '../../kafka/records/periodic-sends.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
-import { listenersOf } from '../../models/events.js';
-import { DOUBT_REASONS } from '../map/doubt-reasons.js';
-import type { StopReason, StopSubject } from '../../explanation.js';
-import { oneSidedTests } from './one-sided-tests.js';
+import type { RowId } from '../../../taxonomy/index.ts';
+import { certainOrigins, type CheckContext } from '../../checks/check.ts';
+import type { SilenceReason } from '../../checks/silence-reason.ts';
+import type { Ending } from '../../checks/recovery/fates/fate.ts';
+import { silenceReasonFor } from '../../checks/recovery/fates/path-effects.ts';
+import { nestingOf, DoubtReason } from '../../domain/doubts.ts';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type OperationCall } from '../../domain/errors.ts';
+import { isActive, type Session } from '../../domain/sessions.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { State } from '../../domain/state.ts';
+import type { Value } from '../../domain/values.ts';
+import { rowsIn } from '../../domain/variants.ts';
+import { consumerPolledBy } from '../../kafka/consumers/polled-consumers.ts';
+import { errorsIn } from '../../engine/errors/error-flow.ts';
+import type { Entry, Exit } from '../../engine/interpreter.ts';
+import { isRedelivering } from '../../kafka/consumers/consumers.ts';
+import { lastingVariants } from '../../kafka/errors/effects.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { isPeriodicSend } from '../../kafka/records/periodic-sends.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
+import { listenersOf } from '../../models/events.ts';
+import { DOUBT_REASONS } from '../map/doubt-reasons.ts';
+import type { StopReason, StopSubject } from '../../explanation.ts';
+import { oneSidedTests } from './one-sided-tests.ts';
 
 export interface RecordedStop {
   readonly site: Site;

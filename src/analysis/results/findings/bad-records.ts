@@ -8,12 +8,12 @@
  * If that handler exits, every restart fails on the same record. The interpreter does not let synchronous
  * calls fail, so this reads the syntax. The answer changes only the advice of a finding.
  */
-import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
-import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
-import { looksLikeParsing } from '../../name-guesses/records.js';
-import type { Location } from '../../ir/instructions.js';
-import type { Run } from '../runs/run-checks.js';
+import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.ts';
+import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.ts';
+import { looksLikeParsing } from '../../name-guesses/records.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 /** The `try` block of a catch clause, or the promise to which a rejection handler is attached. */
 function codeGuardedBy(handler: TSESTree.Node): TSESTree.Node | undefined {

@@ -7,16 +7,16 @@
  *
  * That file takes the report from the analyses of its importers, and the callers leave it out.
  */
-import { withinStack } from '../../../support/syntax/within-stack.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import { MAX_SETTINGS_IMPORTERS } from '../../coverage-limits.js';
-import type { CheckReport } from '../../checks/check.js';
-import { importersOf } from '../../project/package-index.js';
-import { loadModule } from '../../project/parse.js';
-import type { Project } from '../../selection/project.js';
-import { isInProject, type ProjectScope } from '../../selection/scope.js';
-import { contractOf, settingMistakesIn, type SettingMistake } from '../runs/contracts.js';
-import type { Environment, Run } from '../runs/run-checks.js';
+import { withinStack } from '../../../support/syntax/within-stack.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { MAX_SETTINGS_IMPORTERS } from '../../coverage-limits.ts';
+import type { CheckReport } from '../../checks/check.ts';
+import { importersOf } from '../../project/package-index.ts';
+import { loadModule } from '../../project/parse.ts';
+import type { Project } from '../../selection/project.ts';
+import { isInProject, type ProjectScope } from '../../selection/scope.ts';
+import { contractOf, settingMistakesIn, type SettingMistake } from '../runs/contracts.ts';
+import type { Environment, Run } from '../runs/run-checks.ts';
 
 /** The mistakes in a file's producer settings that the runs of its nearest importers find. */
 function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMistake[] {

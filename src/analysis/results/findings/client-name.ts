@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
-import { profileOf, type ClientId } from '../../../clients/index.js';
-import { foldersUpTo } from '../../project/file-system.js';
-import { dependenciesIn } from '../../project/resolution/manifest.js';
+import { profileOf, type ClientId } from '../../../clients/index.ts';
+import { foldersUpTo } from '../../project/file-system.ts';
+import { dependenciesIn } from '../../project/resolution/manifest.ts';
 
 /**
  * The name of the client that a file uses. Confluent's package has the API of node-rdkafka too, so the

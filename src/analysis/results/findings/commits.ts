@@ -1,9 +1,9 @@
 /* Finds the commits that a run has reached. */
-import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import type { OperationCall } from '../../domain/errors.js';
-import { lineKeyOf } from '../line-key.js';
-import type { Run } from '../runs/run-checks.js';
+import type { CheckReport } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import type { OperationCall } from '../../domain/errors.ts';
+import { lineKeyOf } from '../line-key.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 export const commitsIn = ({ operations }: Run): OperationCall[] =>
   [...operations.values()].filter(({ table }) => table.operation === 'commit');

@@ -1,11 +1,11 @@
 /* Lists the tests on the path of an error, with the side that it takes. A fix starts from these. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { ErrorOrigin } from '../../domain/errors.js';
-import { maskOf } from '../../domain/variants.js';
-import type { Coverage } from '../../engine/limits/coverage.js';
-import type { Location } from '../../ir/instructions.js';
-import { enclosingCatch } from '../../../support/syntax/enclosing.js';
-import type { Decision } from '../../result.js';
+import type { ErrorOrigin } from '../../domain/errors.ts';
+import { maskOf } from '../../domain/variants.ts';
+import type { Coverage } from '../../engine/limits/coverage.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { enclosingCatch } from '../../../support/syntax/enclosing.ts';
+import type { Decision } from '../../result.ts';
 
 export function decisionsOf(
   { call, mask }: ErrorOrigin,

@@ -1,12 +1,12 @@
 /* What a program already does, so that the advice of a finding does not ask for it. */
-import { isGone, isGivenUp } from '../../checks/recovery/fates/fate.js';
-import { breaksOnFailedSend } from '../../../clients/derived-facts.js';
-import type { Operation } from '../../../taxonomy/index.js';
-import type { CheckReport } from '../../checks/check.js';
-import type { TestRecord } from '../../checks/error-tests/test-record.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { FateRecord } from '../runs/producer-fates.js';
-import type { Run } from '../runs/run-checks.js';
+import { isGone, isGivenUp } from '../../checks/recovery/fates/fate.ts';
+import { breaksOnFailedSend } from '../../../clients/derived-facts.ts';
+import type { Operation } from '../../../taxonomy/index.ts';
+import type { CheckReport } from '../../checks/check.ts';
+import type { TestRecord } from '../../checks/error-tests/test-record.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { FateRecord } from '../runs/producer-fates.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 /**
  * Whether the entry point of a report replaces its producer after some error. A replacement behind a test

@@ -3,8 +3,8 @@
  * operations has a finding for each, and the first is reported, which is often that of the begin. But readers
  * expect the commit or a send to fail, and take a report about the begin for a rare case.
  */
-import type { Operation } from '../../../taxonomy/index.js';
-import type { Finding } from '../../result.js';
+import type { Operation } from '../../../taxonomy/index.ts';
+import type { Finding } from '../../result.ts';
 
 /** From the operation that readers most expect to fail. */
 const EXPECTED_TO_FAIL: readonly Operation[] = ['commit', 'send', 'sendOffsets', 'abort', 'init', 'begin'];

@@ -2,18 +2,18 @@
  * The steps that lead to a finding, each at its real place. They come from the sites of the report, and need
  * no further run.
  */
-import type { CheckReport } from '../../checks/check.js';
-import { valueFor } from '../../checks/finding-kind.js';
-import { assumedBranchOf } from '../../checks/error-tests/never-true.js';
-import { isBefore, userSite } from '../../checks/queries/report-sites.js';
-import type { Choice, ErrorOrigin, OperationCall } from '../../domain/errors.js';
-import { encloses, isWithin, type Site } from '../../domain/sites.js';
-import { variantsIn } from '../../domain/variants.js';
-import type { Location } from '../../ir/instructions.js';
-import { isModelCode } from '../../project/project.js';
-import type { Operation } from '../../../taxonomy/index.js';
-import type { NamedError, TraceStep } from '../../result.js';
-import { DESCRIPTORS } from './kind-descriptors.js';
+import type { CheckReport } from '../../checks/check.ts';
+import { valueFor } from '../../checks/finding-kind.ts';
+import { assumedBranchOf } from '../../checks/error-tests/never-true.ts';
+import { isBefore, userSite } from '../../checks/queries/report-sites.ts';
+import type { Choice, ErrorOrigin, OperationCall } from '../../domain/errors.ts';
+import { encloses, isWithin, type Site } from '../../domain/sites.ts';
+import { variantsIn } from '../../domain/variants.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { isModelCode } from '../../project/project.ts';
+import type { Operation } from '../../../taxonomy/index.ts';
+import type { NamedError, TraceStep } from '../../result.ts';
+import { DESCRIPTORS } from './kind-descriptors.ts';
 
 const CAUGHT = 'the error is caught here';
 

@@ -3,16 +3,16 @@
  * is analysed alone for this (see contracts.ts). For a package that would take long and, without its types,
  * miss mistakes, so the call chains decide.
  */
-import type { CheckReport } from '../../checks/check.js';
-import { valueFor } from '../../checks/finding-kind.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import type { Site } from '../../domain/sites.js';
-import { errorHookOf } from '../../engine/packages/error-hooks.js';
-import type { Interpreter } from '../../engine/interpreter.js';
-import { projectCallOf } from '../../engine/packages/package-calls.js';
-import { commitsIn } from './commits.js';
-import { DESCRIPTORS } from './kind-descriptors.js';
-import type { Run } from '../runs/run-checks.js';
+import type { CheckReport } from '../../checks/check.ts';
+import { valueFor } from '../../checks/finding-kind.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import type { Site } from '../../domain/sites.ts';
+import { errorHookOf } from '../../engine/packages/error-hooks.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import { projectCallOf } from '../../engine/packages/package-calls.ts';
+import { commitsIn } from './commits.ts';
+import { DESCRIPTORS } from './kind-descriptors.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 /** With these details, the project has left out a step that only it can take, whatever `owner` says. */
 const OMISSIONS: ReadonlySet<CheckReport['detail']> = new Set([

@@ -2,17 +2,17 @@
  * Tells whether the linted file can replace a producer by itself. The answer changes only the advice of a
  * finding. A file that closes a producer which it was given or has lent leaves other code with a closed one.
  */
-import { isUnidentified } from '../../../clients/derived-facts.js';
-import type { ClientId } from '../../../clients/index.js';
-import { oncePer } from '../../../support/memoize.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import type { Site } from '../../domain/sites.js';
-import { ownersOf, untyped, type Value } from '../../domain/values.js';
-import type { IrModule } from '../../ir/instructions.js';
-import { calleeNameOf } from '../../ir/uses.js';
-import { looksLikeProducerCreation } from '../../name-guesses/clients.js';
-import { constantKeyOf, find, nodesOf, type Node } from '../../project/references.js';
-import type { Run } from '../runs/run-checks.js';
+import { isUnidentified } from '../../../clients/derived-facts.ts';
+import type { ClientId } from '../../../clients/index.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import type { Site } from '../../domain/sites.ts';
+import { ownersOf, untyped, type Value } from '../../domain/values.ts';
+import type { IrModule } from '../../ir/instructions.ts';
+import { calleeNameOf } from '../../ir/uses.ts';
+import { looksLikeProducerCreation } from '../../name-guesses/clients.ts';
+import { constantKeyOf, find, nodesOf, type Node } from '../../project/references.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 /** The call of a known client that has created a producer, such as `kafka.producer(options)`. */
 function creationOf(producer: Value): Site | undefined {

@@ -1,16 +1,16 @@
 /* What would follow if a handler rethrew its error. The answers change only the advice of a finding. */
-import { contains, enclosingTry } from '../../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
+import { contains, enclosingTry } from '../../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.ts';
 import {
   chainEnd,
   discardOf,
   nextInChain,
   rejectionHandlerOf,
-} from '../../../support/syntax/promise-chain.js';
-import type { CheckReport } from '../../checks/check.js';
-import { encloses, entrySiteOf, type Site } from '../../domain/sites.js';
-import type { Location } from '../../ir/instructions.js';
-import type { Run } from '../runs/run-checks.js';
+} from '../../../support/syntax/promise-chain.ts';
+import type { CheckReport } from '../../checks/check.ts';
+import { encloses, entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 type Nodes = ReadonlyMap<Location, TSESTree.Node>;
 

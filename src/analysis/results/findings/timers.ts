@@ -1,10 +1,10 @@
 /* How timers and scheduled jobs reach a transaction. The answers change only the advice of a finding. */
-import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import type { OperationCall } from '../../domain/errors.js';
-import { entrySiteOf } from '../../domain/sites.js';
-import type { Finding } from '../../result.js';
-import type { Run } from '../runs/run-checks.js';
+import type { CheckReport } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import type { OperationCall } from '../../domain/errors.ts';
+import { entrySiteOf } from '../../domain/sites.ts';
+import type { Finding } from '../../result.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 /**
  * Which calls can overlap on the producer of a transaction that a timer runs:

@@ -3,10 +3,10 @@
  * If it does not, a second call fails to begin. A handler that replaces the producer after that error closes
  * it under the first call, so the advice to replace it must also ask for one call at a time.
  */
-import { isUnidentified } from '../../../clients/derived-facts.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { workspaceImportersOf } from '../../project/package-index.js';
-import type { Run } from '../runs/run-checks.js';
+import { isUnidentified } from '../../../clients/derived-facts.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { workspaceImportersOf } from '../../project/package-index.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 /** Whether the transaction of the operation at `call` may overlap with another, and no rule says so. */
 export function hasUnreportedOverlap(run: Run, call: Site): boolean {

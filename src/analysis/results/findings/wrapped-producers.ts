@@ -1,11 +1,11 @@
 /* Tells a producer whose creation was seen from one that only has a client's type, and may be a wrapper. */
-import { profileOf } from '../../../clients/index.js';
-import { oncePer } from '../../../support/memoize.js';
-import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import { ownersOf, type Value } from '../../domain/values.js';
-import type { Location } from '../../ir/instructions.js';
-import type { Run } from '../runs/run-checks.js';
+import { profileOf } from '../../../clients/index.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import type { CheckReport } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { ownersOf, type Value } from '../../domain/values.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { Run } from '../runs/run-checks.ts';
 
 const isCreated = (producer: Value): boolean =>
   ownersOf(producer).some((owner) => owner.kind === 'term' && owner.op === 'resource');

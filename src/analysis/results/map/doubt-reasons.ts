@@ -1,6 +1,6 @@
 /* Names the engine's doubts for the handling map and the `explain` command. */
-import { DoubtReason } from '../../domain/doubts.js';
-import type { UnseenReason } from '../../timeline-result.js';
+import { DoubtReason } from '../../domain/doubts.ts';
+import type { UnseenReason } from '../../timeline-result.ts';
 
 export const DOUBT_REASONS: Readonly<Record<DoubtReason, UnseenReason>> = {
   [DoubtReason.ErrorTest]: 'error-test',

@@ -15,30 +15,30 @@
  * two runs share no `Site` objects, so a finding's call is looked up by its place in the source (`siteKey`).
  */
 import type { TSESLint } from '@typescript-eslint/utils';
-import { onceByKey } from '../../../support/memoize.js';
-import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import type { OperationCall } from '../../domain/errors.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { maskOf, type VariantTable } from '../../domain/variants.js';
-import { readSource } from '../../project/file-system.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import { runWithContracts } from '../runs/contracts.js';
-import { DOUBT_REASONS } from './doubt-reasons.js';
-import { errorIdOf, nodeOf, type Nodes } from '../findings/findings.js';
-import { limitsOf } from '../reached-limits.js';
-import { locationKey } from '../line-key.js';
-import { isSameMistake, supersedes } from '../findings/precedence.js';
-import type { Analysis, Finding, ReachedLimit } from '../../result.js';
-import type { Environment, Run } from '../runs/run-checks.js';
+import { onceByKey } from '../../../support/memoize.ts';
+import type { CheckReport } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import type { OperationCall } from '../../domain/errors.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { maskOf, type VariantTable } from '../../domain/variants.ts';
+import { readSource } from '../../project/file-system.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { runWithContracts } from '../runs/contracts.ts';
+import { DOUBT_REASONS } from './doubt-reasons.ts';
+import { errorIdOf, nodeOf, type Nodes } from '../findings/findings.ts';
+import { limitsOf } from '../reached-limits.ts';
+import { locationKey } from '../line-key.ts';
+import { isSameMistake, supersedes } from '../findings/precedence.ts';
+import type { Analysis, Finding, ReachedLimit } from '../../result.ts';
+import type { Environment, Run } from '../runs/run-checks.ts';
 import type {
   MistakeCoverage,
   TextPosition,
   Timeline,
   RecordedTransaction,
   Timelines,
-} from '../../timeline-result.js';
-import { TimelineRecorder, type TimelineNode } from './timelines.js';
+} from '../../timeline-result.ts';
+import { TimelineRecorder, type TimelineNode } from './timelines.ts';
 
 /** What follows the errors of one call. A `mask` in it selects some of their variants. */
 interface Handling {
@@ -115,11 +115,18 @@ class Transactions {
   readonly #calls = new Map<string, OperationCall[]>();
   readonly #textOf: (file: string) => string;
 
+  private readonly linted: { readonly file: string; readonly text: string };
+  private readonly nodes: Nodes;
+  private readonly recorder: TimelineRecorder;
+
   constructor(
-    private readonly linted: { readonly file: string; readonly text: string },
-    private readonly nodes: Nodes,
-    private readonly recorder: TimelineRecorder,
+    linted: { readonly file: string; readonly text: string },
+    nodes: Nodes,
+    recorder: TimelineRecorder,
   ) {
+    this.linted = linted;
+    this.nodes = nodes;
+    this.recorder = recorder;
     this.#textOf = onceByKey((file: string) =>
       file === linted.file ? linted.text : (readSource(file) ?? ''),
     );

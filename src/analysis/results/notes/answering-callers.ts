@@ -6,14 +6,14 @@
  *
  * The importer's own run executes the same abort. If that run does not report it, the importer has answered.
  */
-import type { CheckReport } from '../../checks/check.js';
-import { entrySiteOf } from '../../domain/sites.js';
-import { isInPublishedPackage } from '../../project/package-index.js';
-import { commitLinesOf } from '../findings/commits.js';
-import type { Run } from '../runs/run-checks.js';
-import { nearestImportersOf, type ExaminedFile } from './importers.js';
-import { outermostCallersOf } from './outermost-callers.js';
-import { savedKeyOf } from './saved-lines.js';
+import type { CheckReport } from '../../checks/check.ts';
+import { entrySiteOf } from '../../domain/sites.ts';
+import { isInPublishedPackage } from '../../project/package-index.ts';
+import { commitLinesOf } from '../findings/commits.ts';
+import type { Run } from '../runs/run-checks.ts';
+import { nearestImportersOf, type ExaminedFile } from './importers.ts';
+import { outermostCallersOf } from './outermost-callers.ts';
+import { savedKeyOf } from './saved-lines.ts';
 
 export function withoutRefusalsAnsweredByCallers(run: Run, linted: ExaminedFile): Run {
   // A route or a consumer's handler is called by its framework, and not by an importer.

@@ -5,12 +5,12 @@
  *   return (tail = tail.then(() => transact(record)));                // publisher.js
  *   app.post('/orders', (request) => publish(request.body));          // server.js
  */
-import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import { lineKeyOf } from '../line-key.js';
-import type { Run } from '../runs/run-checks.js';
-import { nearestImportersOf, type ExaminedFile } from './importers.js';
-import { savedKeyOf } from './saved-lines.js';
+import type { CheckReport } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { lineKeyOf } from '../line-key.ts';
+import type { Run } from '../runs/run-checks.ts';
+import { nearestImportersOf, type ExaminedFile } from './importers.ts';
+import { savedKeyOf } from './saved-lines.ts';
 
 export function withoutUnconfirmedBlockers(run: Run, linted: ExaminedFile): Run {
   if (!run.reports.some(({ needsImporter }) => needsImporter)) return run;

@@ -5,16 +5,16 @@
  *   await begin(); producer.produce(…); await commit(); // publish.js
  *   publish(records).catch(() => process.exit(1));      // main.js
  */
-import type { CheckReport } from '../../checks/check.js';
-import { readSource } from '../../project/file-system.js';
-import { isInPublishedPackage, workspaceImportersOf } from '../../project/package-index.js';
-import type { FailureFate } from '../../result.js';
-import { commitLinesOf } from '../findings/commits.js';
-import { footprintOf } from '../footprint.js';
-import { lineKeyOf } from '../line-key.js';
-import type { Run } from '../runs/run-checks.js';
-import { nearestImportersOf, type ExaminedFile } from './importers.js';
-import { savedKeyOf } from './saved-lines.js';
+import type { CheckReport } from '../../checks/check.ts';
+import { readSource } from '../../project/file-system.ts';
+import { isInPublishedPackage, workspaceImportersOf } from '../../project/package-index.ts';
+import type { FailureFate } from '../../result.ts';
+import { commitLinesOf } from '../findings/commits.ts';
+import { footprintOf } from '../footprint.ts';
+import { lineKeyOf } from '../line-key.ts';
+import type { Run } from '../runs/run-checks.ts';
+import { nearestImportersOf, type ExaminedFile } from './importers.ts';
+import { savedKeyOf } from './saved-lines.ts';
 
 const isLeftOpen = ({ kind, detail }: CheckReport): boolean => kind === 'left-open' && detail === 'throws';
 

@@ -2,16 +2,16 @@
  * Analyses the files that import a linted one, directly or through others. They may recover its producer, or
  * complete its transaction.
  */
-import type { Source } from '../../../support/syntax/estree.js';
-import { MAX_ANALYSED_IMPORTERS, MAX_VISITED_IMPORTERS } from '../../coverage-limits.js';
-import { isIndexed, workspaceImportersOf } from '../../project/package-index.js';
-import { isOwnPath } from '../../project/resolution/packages.js';
-import { importedFiles, isBarrel } from '../../project/source-files.js';
-import type { Analysis, Footprint } from '../../result.js';
-import type { SkipReason } from '../../selection/plan.js';
-import { isInProject, type AnalysisScope } from '../../selection/scope.js';
-import { savedFootprintOf } from '../runs/contracts.js';
-import { isSaved } from './saved-lines.js';
+import type { Source } from '../../../support/syntax/estree.ts';
+import { MAX_ANALYSED_IMPORTERS, MAX_VISITED_IMPORTERS } from '../../coverage-limits.ts';
+import { isIndexed, workspaceImportersOf } from '../../project/package-index.ts';
+import { isOwnPath } from '../../project/resolution/packages.ts';
+import { importedFiles, isBarrel } from '../../project/source-files.ts';
+import type { Analysis, Footprint } from '../../result.ts';
+import type { SkipReason } from '../../selection/plan.ts';
+import { isInProject, type AnalysisScope } from '../../selection/scope.ts';
+import { savedFootprintOf } from '../runs/contracts.ts';
+import { isSaved } from './saved-lines.ts';
 
 /** A file of a lint, or of a run of `check`. */
 export interface ExaminedFile extends AnalysisScope {

@@ -2,16 +2,16 @@
  * Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so
  * some sign of Kafka is required.
  */
-import { looksLikeProducer } from '../../name-guesses/clients.js';
-import { DATABASE_METHODS, mentionsKafka } from '../../name-guesses/kafka.js';
-import { enclosingFunction } from '../../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
-import { importedFrom } from '../../../support/syntax/imported-from.js';
-import { isFunction } from '../../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
-import { unwrapped } from '../../../support/syntax/unwrapped.js';
-import { assigneeOf } from '../../../support/syntax/usage.js';
-import { walk } from '../../../support/syntax/walk.js';
+import { looksLikeProducer } from '../../name-guesses/clients.ts';
+import { DATABASE_METHODS, mentionsKafka } from '../../name-guesses/kafka.ts';
+import { enclosingFunction } from '../../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.ts';
+import { importedFrom } from '../../../support/syntax/imported-from.ts';
+import { isFunction } from '../../../support/syntax/node-kinds.ts';
+import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.ts';
+import { unwrapped } from '../../../support/syntax/unwrapped.ts';
+import { assigneeOf } from '../../../support/syntax/usage.ts';
+import { walk } from '../../../support/syntax/walk.ts';
 
 const BEGINS: readonly string[] = ['transaction', 'beginTransaction'];
 const SENDS: readonly string[] = ['send', 'sendBatch', 'sendOffsets', 'sendOffsetsToTransaction', 'produce'];

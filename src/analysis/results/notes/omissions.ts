@@ -1,15 +1,15 @@
 /* Lists what the limits have left out of a file's analysis, for the notes of `check`. */
-import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import { encloses } from '../../domain/sites.js';
-import type { Location } from '../../ir/instructions.js';
-import type { Omission } from '../../result.js';
-import { isBeyondSearchLimit } from '../../selection/injection/search-limit.js';
-import { wiringFilesOf, type Injection } from '../../selection/injection/wiring-files.js';
-import { isInProject, type AnalysisScope, type ProjectScope, type Subject } from '../../selection/scope.js';
-import { mayBePassedProducer, savedFootprintOf } from '../runs/contracts.js';
-import type { Run } from '../runs/run-checks.js';
-import { handoversIn } from '../runs/wiring-runs.js';
+import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { encloses } from '../../domain/sites.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { Omission } from '../../result.ts';
+import { isBeyondSearchLimit } from '../../selection/injection/search-limit.ts';
+import { wiringFilesOf, type Injection } from '../../selection/injection/wiring-files.ts';
+import { isInProject, type AnalysisScope, type ProjectScope, type Subject } from '../../selection/scope.ts';
+import { mayBePassedProducer, savedFootprintOf } from '../runs/contracts.ts';
+import type { Run } from '../runs/run-checks.ts';
+import { handoversIn } from '../runs/wiring-runs.ts';
 
 /** The calls with which other files pass dependencies to a file. */
 const injectionsInto = (subject: Subject, scope: ProjectScope): Injection[] =>

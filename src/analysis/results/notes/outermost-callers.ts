@@ -1,12 +1,12 @@
 /* Finds the importers that decide what becomes of an error, because no other importer calls them. */
-import type { CheckReport } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import type { FailureFate, Footprint } from '../../result.js';
-import { commitLinesOf } from '../findings/commits.js';
-import { lineKeyOf } from '../line-key.js';
-import type { Run } from '../runs/run-checks.js';
-import type { ExaminedFile } from './importers.js';
-import { savedKeyOf } from './saved-lines.js';
+import type { CheckReport } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import type { FailureFate, Footprint } from '../../result.ts';
+import { commitLinesOf } from '../findings/commits.ts';
+import { lineKeyOf } from '../line-key.ts';
+import type { Run } from '../runs/run-checks.ts';
+import type { ExaminedFile } from './importers.ts';
+import { savedKeyOf } from './saved-lines.ts';
 
 interface Caller {
   readonly footprint: Footprint;

@@ -1,11 +1,11 @@
 /* Guesses from the text of a project which variables and fields hold the objects of a module. */
 import { parse } from 'node:path';
-import { onceByKey, oncePer } from '../../../support/memoize.js';
-import type { IrModule } from '../../ir/instructions.js';
-import { scanFile } from '../../project/file-scan.js';
-import { readSource } from '../../project/file-system.js';
-import { importersOf } from '../../project/package-index.js';
-import { perSnapshot } from '../../project/snapshot.js';
+import { onceByKey, oncePer } from '../../../support/memoize.ts';
+import type { IrModule } from '../../ir/instructions.ts';
+import { scanFile } from '../../project/file-scan.ts';
+import { readSource } from '../../project/file-system.ts';
+import { importersOf } from '../../project/package-index.ts';
+import { perSnapshot } from '../../project/snapshot.ts';
 
 /** `event_bus`, `eventBus` and `EventBus` are one name. */
 const normalised = (name: string): string => name.toLowerCase().replaceAll(/[^a-z\d]/g, '');

@@ -1,8 +1,8 @@
 /* Importers are analysed with the saved copy of a file, whose lines may differ from those in an editor. */
-import type { Source } from '../../../support/syntax/estree.js';
-import { readSource } from '../../project/file-system.js';
-import { lineKeyOf } from '../line-key.js';
-import type { ExaminedFile } from './importers.js';
+import type { Source } from '../../../support/syntax/estree.ts';
+import { readSource } from '../../project/file-system.ts';
+import { lineKeyOf } from '../line-key.ts';
+import type { ExaminedFile } from './importers.ts';
 
 export const isSaved = (file: string, { text }: Source): boolean => readSource(file) === text;
 

@@ -1,10 +1,10 @@
 /* Why a transaction was not checked, and what helps. */
-import { MAX_FILE_BYTES, MAX_SOURCE_BYTES } from '../../coverage-limits.js';
-import { importPathOf, packageNameOf } from '../../project/installed/installed-paths.js';
-import type { Obstacle, UnreadableFile } from '../../project/installed/installed-wrappers.js';
-import type { ImportTarget } from '../../project/resolution/resolver.js';
-import { PNPM_WORKSPACE } from '../../project/resolution/workspace.js';
-import { isClientPackage } from '../../../clients/packages.js';
+import { MAX_FILE_BYTES, MAX_SOURCE_BYTES } from '../../coverage-limits.ts';
+import { importPathOf, packageNameOf } from '../../project/installed/installed-paths.ts';
+import type { Obstacle, UnreadableFile } from '../../project/installed/installed-wrappers.ts';
+import type { ImportTarget } from '../../project/resolution/resolver.ts';
+import { PNPM_WORKSPACE } from '../../project/resolution/workspace.ts';
+import { isClientPackage } from '../../../clients/packages.ts';
 
 export interface Cause {
   /** A stable name for programs. */

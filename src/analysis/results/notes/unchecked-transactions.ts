@@ -1,14 +1,14 @@
 /* Finds the transactions whose producer or work could not be followed. */
-import { onceByKey } from '../../../support/memoize.js';
-import { relativePath } from '../../../support/relative-path.js';
-import type { Operation } from '../../../taxonomy/index.js';
-import type { Location } from '../../ir/instructions.js';
-import { isInstalledFor } from '../../project/installed/installed-paths.js';
-import { hasClientDependency } from '../../project/resolution/packages.js';
-import { projectRootOf } from '../../project/resolution/project-root.js';
-import { resolveSpecifier } from '../../project/resolution/resolver.js';
-import type { Begin, FailureFate, Escape, Footprint } from '../../result.js';
-import { lineKeyOf, locationKey } from '../line-key.js';
+import { onceByKey } from '../../../support/memoize.ts';
+import { relativePath } from '../../../support/relative-path.ts';
+import type { Operation } from '../../../taxonomy/index.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { isInstalledFor } from '../../project/installed/installed-paths.ts';
+import { hasClientDependency } from '../../project/resolution/packages.ts';
+import { projectRootOf } from '../../project/resolution/project-root.ts';
+import { resolveSpecifier } from '../../project/resolution/resolver.ts';
+import type { Begin, FailureFate, Escape, Footprint } from '../../result.ts';
+import { lineKeyOf, locationKey } from '../line-key.ts';
 import {
   footprintsOf,
   nearestImportersOf,
@@ -16,7 +16,7 @@ import {
   type ExaminedFile,
   type ExaminedFiles,
   type FileSummary,
-} from './importers.js';
+} from './importers.ts';
 import {
   causeOfImport,
   isMissingImport,
@@ -28,8 +28,8 @@ import {
   unknownWrapper,
   unresolvedImport,
   type Cause,
-} from './unchecked-causes.js';
-import { untracedBegins } from './untraced-begins.js';
+} from './unchecked-causes.ts';
+import { untracedBegins } from './untraced-begins.ts';
 
 export interface UncheckedTransaction {
   /** The begin, or the call that the analysis did not follow. */

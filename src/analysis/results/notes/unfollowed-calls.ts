@@ -12,24 +12,24 @@
  * is named like a transaction.
  */
 import { dirname, join, parse } from 'node:path';
-import { looksLikeLogLevel } from '../../name-guesses/logging.js';
-import { GENERAL_NOUNS, LIBRARY_METHODS, looksLikeCommandBus } from '../../name-guesses/control-flow.js';
-import { looksLikeOtherClient, TRANSACTIONAL_SEND } from '../../name-guesses/clients.js';
-import { dependenciesIn, manifestIn, packageFolderOf } from '../../project/resolution/manifest.js';
-import { mayBeImported } from '../../project/package-index.js';
-import { resolveSpecifier } from '../../project/resolution/resolver.js';
-import { dependenciesOf } from '../../selection/transaction-files.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import { locationKey } from '../line-key.js';
-import { isCommonName } from '../../selection/names/common-names.js';
-import type { Begin } from '../../result.js';
-import type { Location } from '../../ir/instructions.js';
-import { spelledName } from './kafka-lookalikes.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
-import { importedFrom } from '../../../support/syntax/imported-from.js';
-import { isFunction } from '../../../support/syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.js';
-import { walk } from '../../../support/syntax/walk.js';
+import { looksLikeLogLevel } from '../../name-guesses/logging.ts';
+import { GENERAL_NOUNS, LIBRARY_METHODS, looksLikeCommandBus } from '../../name-guesses/control-flow.ts';
+import { looksLikeOtherClient, TRANSACTIONAL_SEND } from '../../name-guesses/clients.ts';
+import { dependenciesIn, manifestIn, packageFolderOf } from '../../project/resolution/manifest.ts';
+import { mayBeImported } from '../../project/package-index.ts';
+import { resolveSpecifier } from '../../project/resolution/resolver.ts';
+import { dependenciesOf } from '../../selection/transaction-files.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import { locationKey } from '../line-key.ts';
+import { isCommonName } from '../../selection/names/common-names.ts';
+import type { Begin } from '../../result.ts';
+import type { Location } from '../../ir/instructions.ts';
+import { spelledName } from './kafka-lookalikes.ts';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.ts';
+import { importedFrom } from '../../../support/syntax/imported-from.ts';
+import { isFunction } from '../../../support/syntax/node-kinds.ts';
+import { calledMethod, lastNameOf } from '../../../support/syntax/static-name.ts';
+import { walk } from '../../../support/syntax/walk.ts';
 
 export interface SearchedFile {
   readonly text: string;

@@ -9,25 +9,25 @@
  * Only the names connect the two files. So the call must be able to do harm, and the function of its name
  * must be known to lead to a transaction. For a name such as `publish`, the receiver must fit too.
  */
-import { lazy, onceByKey, oncePer } from '../../../support/memoize.js';
-import { reachableFrom } from '../../../support/work-list.js';
-import type { Call, IrModule } from '../../ir/instructions.js';
-import { calleeNameOf, instructionsOf } from '../../ir/uses.js';
-import { LIBRARY_METHODS } from '../../name-guesses/control-flow.js';
-import { readSource } from '../../project/file-system.js';
-import type { UnreachedCall } from '../../result.js';
-import { injectedNamesIn } from '../../selection/injection/injected-names.js';
-import { relatedFilesNear } from '../../selection/names/related-code.js';
-import { hasSpread, Spread } from '../../selection/names/spreading-names.js';
-import { reachOf } from '../../selection/reach.js';
-import type { ProjectScope } from '../../selection/scope.js';
-import { tracingLimitsOf, type TracingLimit } from '../../selection/tracing-limits.js';
-import { hazardOfUntraced } from '../callers/demand.js';
-import { layersOf } from '../callers/layers.js';
-import type { PublisherCallee, Publishers } from '../callers/publishers.js';
-import { locationKey } from '../line-key.js';
-import { isReceiverOf } from './receiver-names.js';
-import { isSingleWord } from './unfollowed-calls.js';
+import { lazy, onceByKey, oncePer } from '../../../support/memoize.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
+import type { Call, IrModule } from '../../ir/instructions.ts';
+import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
+import { LIBRARY_METHODS } from '../../name-guesses/control-flow.ts';
+import { readSource } from '../../project/file-system.ts';
+import type { UnreachedCall } from '../../result.ts';
+import { injectedNamesIn } from '../../selection/injection/injected-names.ts';
+import { relatedFilesNear } from '../../selection/names/related-code.ts';
+import { hasSpread, Spread } from '../../selection/names/spreading-names.ts';
+import { reachOf } from '../../selection/reach.ts';
+import type { ProjectScope } from '../../selection/scope.ts';
+import { tracingLimitsOf, type TracingLimit } from '../../selection/tracing-limits.ts';
+import { hazardOfUntraced } from '../callers/demand.ts';
+import { layersOf } from '../callers/layers.ts';
+import type { PublisherCallee, Publishers } from '../callers/publishers.ts';
+import { locationKey } from '../line-key.ts';
+import { isReceiverOf } from './receiver-names.ts';
+import { isSingleWord } from './unfollowed-calls.ts';
 
 const CALLED_NAME = /(?<![\w$])[\w$]+(?=[(<])/g;
 

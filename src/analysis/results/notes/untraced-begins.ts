@@ -2,13 +2,13 @@
  * Finds the calls that look like a begin but that the analysis did not recognise as one, so that an empty
  * result is not mistaken for a clean one.
  */
-import type { Analysis } from '../../result.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
-import { importedFrom } from '../../../support/syntax/imported-from.js';
-import { calledMethod } from '../../../support/syntax/static-name.js';
-import { walk } from '../../../support/syntax/walk.js';
-import { mayHaveUntracedBegin } from '../../name-guesses/kafka.js';
-import { looksLikeBegin } from './kafka-lookalikes.js';
+import type { Analysis } from '../../result.ts';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.ts';
+import { importedFrom } from '../../../support/syntax/imported-from.ts';
+import { calledMethod } from '../../../support/syntax/static-name.ts';
+import { walk } from '../../../support/syntax/walk.ts';
+import { mayHaveUntracedBegin } from '../../name-guesses/kafka.ts';
+import { looksLikeBegin } from './kafka-lookalikes.ts';
 
 export interface UntracedBegin {
   readonly call: TSESTree.CallExpression;

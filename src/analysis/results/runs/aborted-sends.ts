@@ -5,9 +5,9 @@
  *
  * An abort that only a later error leads to does not count, if the records are committed otherwise.
  */
-import type { Site } from '../../domain/sites.js';
-import type { Term } from '../../domain/values.js';
-import type { Observer } from '../../kafka/events.js';
+import type { Site } from '../../domain/sites.ts';
+import type { Term } from '../../domain/values.ts';
+import type { Observer } from '../../kafka/events.ts';
 
 export function recordAbortedSends(abortedSends: Set<Site>): Observer {
   const sendsByPayload = new Map<Term, Set<Site>>();

@@ -2,16 +2,16 @@
  * Follows the errors that leave a module into the files that call it, to see whether those replace the
  * producer or exit.
  */
-import { MAX_VERIFIED_IMPORTERS } from '../../coverage-limits.js';
-import type { IrModule } from '../../ir/instructions.js';
-import { importersOf } from '../../project/package-index.js';
-import { loadModule } from '../../project/parse.js';
-import type { AnalysisScope } from '../../selection/scope.js';
-import { withinStack } from '../../../support/syntax/within-stack.js';
-import { entryPointsOf } from '../entry-points.js';
-import type { Nodes } from '../findings/findings.js';
-import type { Caller } from '../../result.js';
-import { runChecks } from './run-checks.js';
+import { MAX_VERIFIED_IMPORTERS } from '../../coverage-limits.ts';
+import type { IrModule } from '../../ir/instructions.ts';
+import { importersOf } from '../../project/package-index.ts';
+import { loadModule } from '../../project/parse.ts';
+import type { AnalysisScope } from '../../selection/scope.ts';
+import { withinStack } from '../../../support/syntax/within-stack.ts';
+import { entryPointsOf } from '../entry-points.ts';
+import type { Nodes } from '../findings/findings.ts';
+import type { Caller } from '../../result.ts';
+import { runChecks } from './run-checks.ts';
 
 /** Analyses the importers of a module. Empty if there are too many, or if one cannot be analysed. */
 export function callersOf(

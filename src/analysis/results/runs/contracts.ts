@@ -2,38 +2,38 @@
  * What the analysis of a dependency alone tells its importers. Each result is computed once, until a file
  * changes.
  */
-import { onceByKey, oncePer } from '../../../support/memoize.js';
-import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.js';
-import type { Check, CheckReport } from '../../checks/check.js';
-import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import { isOfTransaction } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
-import type { IrModule, Location } from '../../ir/instructions.js';
-import { scanFile } from '../../project/file-scan.js';
-import { readSource } from '../../project/file-system.js';
-import { isOwnPath } from '../../project/resolution/packages.js';
-import { loadModule } from '../../project/parse.js';
-import type { Project } from '../../selection/project.js';
-import { rollsBack } from '../../selection/relevance.js';
-import { dependenciesOf, isTransactionFile } from '../../selection/transaction-files.js';
+import { onceByKey, oncePer } from '../../../support/memoize.ts';
+import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.ts';
+import type { Check, CheckReport } from '../../checks/check.ts';
+import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { isOfTransaction } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Value } from '../../domain/values.ts';
+import type { IrModule, Location } from '../../ir/instructions.ts';
+import { scanFile } from '../../project/file-scan.ts';
+import { readSource } from '../../project/file-system.ts';
+import { isOwnPath } from '../../project/resolution/packages.ts';
+import { loadModule } from '../../project/parse.ts';
+import type { Project } from '../../selection/project.ts';
+import { rollsBack } from '../../selection/relevance.ts';
+import { dependenciesOf, isTransactionFile } from '../../selection/transaction-files.ts';
 import {
   isInProject,
   perScope,
   type ProjectScope,
   type AnalysisScope,
   type Subject,
-} from '../../selection/scope.js';
-import { withinStack } from '../../../support/syntax/within-stack.js';
-import { reachability } from '../../../support/work-list.js';
-import { demandOf } from '../callers/demand.js';
-import { Publishers } from '../callers/publishers.js';
-import { obligationsIn, type Obligations } from '../callers/obligations.js';
-import type { Footprint } from '../../result.js';
-import { footprintOf } from '../footprint.js';
-import { runChecks, type Environment, type Run } from './run-checks.js';
-import { routerTestIn, wiringOf } from './wiring-runs.js';
+} from '../../selection/scope.ts';
+import { withinStack } from '../../../support/syntax/within-stack.ts';
+import { reachability } from '../../../support/work-list.ts';
+import { demandOf } from '../callers/demand.ts';
+import { Publishers } from '../callers/publishers.ts';
+import { obligationsIn, type Obligations } from '../callers/obligations.ts';
+import type { Footprint } from '../../result.ts';
+import { footprintOf } from '../footprint.ts';
+import { runChecks, type Environment, type Run } from './run-checks.ts';
+import { routerTestIn, wiringOf } from './wiring-runs.ts';
 
 /** A mistake in the settings of a producer, without the sites of the run that has found it. */
 export type SettingMistake = KindAndDetail<'invalid-producer'> &

@@ -2,13 +2,13 @@
  * Records a limit if every path of an operation's error ends at the limit on recursion. A recursive retry
  * reaches that limit too, but only after an earlier level has shown what follows the error.
  */
-import type { CheckContext } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import { has, Status, type ErrorRecord } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import { addLimit } from '../../engine/limits/abandoned-paths.js';
-import type { IrFunction, Location } from '../../ir/instructions.js';
-import type { Observer } from '../../kafka/events.js';
+import type { CheckContext } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { addLimit } from '../../engine/limits/abandoned-paths.ts';
+import type { IrFunction, Location } from '../../ir/instructions.ts';
+import type { Observer } from '../../kafka/events.ts';
 
 const failedCallsOf = ({ table, origins }: ErrorRecord): Location[] =>
   table ? origins.map(({ site }) => userSite(site).at) : [];

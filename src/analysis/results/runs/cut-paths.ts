@@ -3,10 +3,10 @@
  * mistake that one path has shown, such as a resend, still stands. A report that something is missing, such
  * as a recovery or an `await`, does not: it may be in the part that was not executed.
  */
-import type { CheckReport } from '../../checks/check.js';
-import type { FindingKind } from '../../checks/finding-kind.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { Limit } from '../../engine/interpreter.js';
+import type { CheckReport } from '../../checks/check.ts';
+import type { FindingKind } from '../../checks/finding-kind.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { Limit } from '../../engine/interpreter.ts';
 
 const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
   'resend',

@@ -1,22 +1,22 @@
 /* Records the calls of unknown code that may do a transaction's work, repeat it or handle its errors. */
-import type { CheckContext } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import { isOfTransaction } from '../../domain/errors.js';
-import { contentsOf } from '../../domain/heap.js';
-import { reachable } from '../../domain/reachability.js';
-import { isActive, type Session } from '../../domain/sessions.js';
-import type { Site } from '../../domain/sites.js';
-import { isCallable, libraryNameOf, nameIn, ownersOf, type Value } from '../../domain/values.js';
-import type { Invocation, Interpreter } from '../../engine/interpreter.js';
-import { isCallResult } from '../../engine/promises.js';
-import { isRelevant } from '../../engine/calls/relevant-calls.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { isCallersOutcome } from '../../ir/uses.js';
-import type { Observer } from '../../kafka/events.js';
-import { isModelCode } from '../../project/project.js';
-import { lineKeyOf } from '../line-key.js';
-import type { Escape } from '../../result.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
+import type { CheckContext } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { isOfTransaction } from '../../domain/errors.ts';
+import { contentsOf } from '../../domain/heap.ts';
+import { reachable } from '../../domain/reachability.ts';
+import { isActive, type Session } from '../../domain/sessions.ts';
+import type { Site } from '../../domain/sites.ts';
+import { isCallable, libraryNameOf, nameIn, ownersOf, type Value } from '../../domain/values.ts';
+import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
+import { isCallResult } from '../../engine/promises.ts';
+import { isRelevant } from '../../engine/calls/relevant-calls.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { isCallersOutcome } from '../../ir/uses.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { isModelCode } from '../../project/project.ts';
+import { lineKeyOf } from '../line-key.ts';
+import type { Escape } from '../../result.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 
 /**
  * Whether a call gets a transaction, or a function that uses it. A service that holds the producer does not

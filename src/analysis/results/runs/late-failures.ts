@@ -1,8 +1,8 @@
 /* Records the code whose failure would make an entry point throw after a commit has succeeded. */
-import type { CheckContext } from '../../checks/check.js';
-import type { State } from '../../domain/state.js';
-import type { Position } from '../../engine/interpreter.js';
-import type { Observer } from '../../kafka/events.js';
+import type { CheckContext } from '../../checks/check.ts';
+import type { State } from '../../domain/state.ts';
+import type { Position } from '../../engine/interpreter.ts';
+import type { Observer } from '../../kafka/events.ts';
 
 export function lateFailures({ interpreter }: CheckContext): Observer {
   // In a `try`, the engine lets unknown code fail. Outside one it may not, so the failure is noted here.

@@ -2,16 +2,16 @@
  * Records the operations whose callback comes from unknown code, as in
  * `toPromise((done) => producer.commitTransaction(5000, done))`. No check sees what becomes of their errors.
  */
-import type { CheckContext } from '../../checks/check.js';
-import { userSite } from '../../checks/queries/report-sites.js';
-import { isOfTransaction } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
-import { isArgument } from '../../engine/entry-points/invoke.js';
-import { callbackOf } from '../../kafka/calls/completion.js';
-import type { Observer } from '../../kafka/events.js';
-import type { Escape } from '../../result.js';
-import { lineKeyOf } from '../line-key.js';
+import type { CheckContext } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { isOfTransaction } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Value } from '../../domain/values.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
+import { callbackOf } from '../../kafka/calls/completion.ts';
+import type { Observer } from '../../kafka/events.ts';
+import type { Escape } from '../../result.ts';
+import { lineKeyOf } from '../line-key.ts';
 
 export function recordLostErrors({ interpreter }: CheckContext, escapes: Map<Site, Escape>): Observer {
   /** These callbacks may still turn out to be loggers, or imports that can be resolved. */

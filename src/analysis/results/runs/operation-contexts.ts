@@ -1,11 +1,11 @@
 /* Records how each operation is reached: by which entry point, and whether it is behind a lock. */
-import type { CheckContext } from '../../checks/check.js';
-import { locksOf, MAY_HOLD_LOCK } from '../../checks/usage/locks.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { kindOf } from '../../kafka/api.js';
-import type { Observer } from '../../kafka/events.js';
-import { isLibraryModel } from '../../models/index.js';
+import type { CheckContext } from '../../checks/check.ts';
+import { locksOf, MAY_HOLD_LOCK } from '../../checks/usage/locks.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { kindOf } from '../../kafka/api.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { isLibraryModel } from '../../models/index.ts';
 
 export interface OperationContext {
   /** The function of the entry point. */

@@ -1,12 +1,12 @@
 /* Records the operations that a run reaches, and the entry points from which it reaches them. */
-import type { Operation } from '../../../taxonomy/index.js';
-import type { OperationCall } from '../../domain/errors.js';
-import { entrySiteOf, type Site } from '../../domain/sites.js';
-import { behaviourOf } from '../../engine/entry-points/entry-kinds.js';
-import { packageHolding } from '../../engine/packages/package-calls.js';
-import type { IrFunction } from '../../ir/instructions.js';
-import { isConsuming } from '../../kafka/consumers/consumers.js';
-import type { Observer, OperationEvent } from '../../kafka/events.js';
+import type { Operation } from '../../../taxonomy/index.ts';
+import type { OperationCall } from '../../domain/errors.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import { packageHolding } from '../../engine/packages/package-calls.ts';
+import type { IrFunction } from '../../ir/instructions.ts';
+import { isConsuming } from '../../kafka/consumers/consumers.ts';
+import type { Observer, OperationEvent } from '../../kafka/events.ts';
 
 export interface OperationRecords {
   readonly operations: Map<Site, OperationCall>;

@@ -4,9 +4,9 @@
  *
  *   await producer.send({ topic, messages: [message] });
  */
-import type { OperationCall } from '../../domain/errors.js';
-import type { Site } from '../../domain/sites.js';
-import type { OperationEvent } from '../../kafka/events.js';
+import type { OperationCall } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { OperationEvent } from '../../kafka/events.ts';
 
 /** Whether a send has one record. A send with a callback, as node-rdkafka's `HighLevelProducer` has, does. */
 function hasOneRecord({ interpreter, state, invocation, call }: OperationEvent): boolean {

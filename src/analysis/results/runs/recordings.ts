@@ -1,23 +1,23 @@
 /* What a run records besides its reports, for the notes, the fixes and the callers in other files. */
-import { isUnidentified } from '../../../clients/derived-facts.js';
-import type { ErrorVariant } from '../../../clients/index.js';
-import type { CheckContext } from '../../checks/check.js';
-import type { TestRecord } from '../../checks/error-tests/test-record.js';
-import { errorBranches, type ErrorBranch } from '../../checks/error-tests/never-true.js';
-import { hasUnknownSettings } from '../../checks/usage/invalid-producer.js';
-import type { Site } from '../../domain/sites.js';
-import type { Value } from '../../domain/values.js';
-import type { Location } from '../../ir/instructions.js';
-import type { Observer } from '../../kafka/events.js';
-import type { Escape } from '../../result.js';
-import { recordAbortedSends } from './aborted-sends.js';
-import { recordEscapes } from './escapes.js';
-import { recordFailures, type Failure } from './failures.js';
-import { lateFailures } from './late-failures.js';
-import { recordLostErrors } from './lost-errors.js';
-import { recordContexts, type OperationContext } from './operation-contexts.js';
-import { producerFates, type FateRecord } from './producer-fates.js';
-import { recordRetriedErrors } from './retried-errors.js';
+import { isUnidentified } from '../../../clients/derived-facts.ts';
+import type { ErrorVariant } from '../../../clients/index.ts';
+import type { CheckContext } from '../../checks/check.ts';
+import type { TestRecord } from '../../checks/error-tests/test-record.ts';
+import { errorBranches, type ErrorBranch } from '../../checks/error-tests/never-true.ts';
+import { hasUnknownSettings } from '../../checks/usage/invalid-producer.ts';
+import type { Site } from '../../domain/sites.ts';
+import type { Value } from '../../domain/values.ts';
+import type { Location } from '../../ir/instructions.ts';
+import type { Observer } from '../../kafka/events.ts';
+import type { Escape } from '../../result.ts';
+import { recordAbortedSends } from './aborted-sends.ts';
+import { recordEscapes } from './escapes.ts';
+import { recordFailures, type Failure } from './failures.ts';
+import { lateFailures } from './late-failures.ts';
+import { recordLostErrors } from './lost-errors.ts';
+import { recordContexts, type OperationContext } from './operation-contexts.ts';
+import { producerFates, type FateRecord } from './producer-fates.ts';
+import { recordRetriedErrors } from './retried-errors.ts';
 
 /** What a call was resolved to. */
 export interface Resolution {

@@ -2,11 +2,11 @@
  * Records the errors after which each operation is tried again. A fix may remove a retry only if it knows
  * them all.
  */
-import type { Site } from '../../domain/sites.js';
-import { variantsIn } from '../../domain/variants.js';
-import type { ErrorVariant } from '../../../clients/index.js';
-import type { Observer } from '../../kafka/events.js';
-import { relationOf } from '../../kafka/errors/error-relations.js';
+import type { Site } from '../../domain/sites.ts';
+import { variantsIn } from '../../domain/variants.ts';
+import type { ErrorVariant } from '../../../clients/index.ts';
+import type { Observer } from '../../kafka/events.ts';
+import { relationOf } from '../../kafka/errors/error-relations.ts';
 
 export const recordRetriedErrors = (retried: Map<Site, Set<ErrorVariant>>): Observer => ({
   operation(event) {

@@ -2,12 +2,12 @@
  * Runs the files that may give another a dependency or an error handler, each once for each version of the
  * project.
  */
-import { onceByKey } from '../../../support/memoize.js';
-import { loadModule } from '../../project/parse.js';
-import { perScope, type ProjectScope, type Subject } from '../../selection/scope.js';
-import { selectWiring } from '../../selection/injection/wiring-files.js';
-import { withinStack } from '../../../support/syntax/within-stack.js';
-import { runChecks, type Environment, type Run } from './run-checks.js';
+import { onceByKey } from '../../../support/memoize.ts';
+import { loadModule } from '../../project/parse.ts';
+import { perScope, type ProjectScope, type Subject } from '../../selection/scope.ts';
+import { selectWiring } from '../../selection/injection/wiring-files.ts';
+import { withinStack } from '../../../support/syntax/within-stack.ts';
+import { runChecks, type Environment, type Run } from './run-checks.ts';
 
 let steps = 0;
 

@@ -1,6 +1,6 @@
 /* Finds the imports whose objects a module exposes to its own importers. */
-import type { Import, IrModule } from '../../ir/instructions.js';
-import { Flow, keyName } from '../flow.js';
+import type { Import, IrModule } from '../../ir/instructions.ts';
+import { Flow, keyName } from '../flow.ts';
 
 /**
  * Whether an export holds or returns one of the selected imports, or what that import creates, as in

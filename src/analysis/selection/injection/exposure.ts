@@ -1,21 +1,21 @@
 /* Finds the files from which other code can get a transaction without calling a function that begins one. */
-import { moduleShapeOf, profileOf } from '../../../clients/index.js';
-import type { Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import type { TypeExpression } from '../../ir/type-expression.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { scanFile } from '../../project/file-scan.js';
-import { importersOf } from '../../project/package-index.js';
-import { loadModule } from '../../project/parse.js';
-import { resolveSpecifier } from '../../project/resolution/resolver.js';
-import { reachability } from '../../../support/work-list.js';
-import { Flow, keyName, methodNameOf, STORING_METHODS } from '../flow.js';
-import { DIRECT } from '../access.js';
-import { functionNamesIn } from '../names/member-owners.js';
-import { reachOf, runsTransaction } from '../reach.js';
-import { BEGIN_METHODS, SEND_METHODS } from '../relevance.js';
-import { dependenciesOf, isTransactionFile, mayExpose } from '../transaction-files.js';
-import { perScope, type ProjectScope } from '../scope.js';
-import { hasTransactionType, isFromClient } from '../types/transaction-types.js';
+import { moduleShapeOf, profileOf } from '../../../clients/index.ts';
+import type { Call, IrFunction, IrModule } from '../../ir/instructions.ts';
+import type { TypeExpression } from '../../ir/type-expression.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { scanFile } from '../../project/file-scan.ts';
+import { importersOf } from '../../project/package-index.ts';
+import { loadModule } from '../../project/parse.ts';
+import { resolveSpecifier } from '../../project/resolution/resolver.ts';
+import { reachability } from '../../../support/work-list.ts';
+import { Flow, keyName, methodNameOf, STORING_METHODS } from '../flow.ts';
+import { DIRECT } from '../access.ts';
+import { functionNamesIn } from '../names/member-owners.ts';
+import { reachOf, runsTransaction } from '../reach.ts';
+import { BEGIN_METHODS, SEND_METHODS } from '../relevance.ts';
+import { dependenciesOf, isTransactionFile, mayExpose } from '../transaction-files.ts';
+import { perScope, type ProjectScope } from '../scope.ts';
+import { hasTransactionType, isFromClient } from '../types/transaction-types.ts';
 
 /** A flow fact: the value is a transaction or contains one. */
 const HOLDS = 1;

@@ -2,13 +2,13 @@
  * Resolves an interface or abstract class to its only implementation that uses Kafka. Other implementations,
  * such as an in-memory one, are ignored.
  */
-import { MAX_IMPLEMENTATIONS } from '../../coverage-limits.js';
-import { perProject } from '../../project/snapshot.js';
-import { scanFile } from '../../project/file-scan.js';
-import { isInstalledDeclaration } from '../../project/installed/installed-wrappers.js';
-import { importersOf } from '../../project/package-index.js';
-import { importsClient, exportersFor } from '../../project/source-files.js';
-import { reachableFrom } from '../../../support/work-list.js';
+import { MAX_IMPLEMENTATIONS } from '../../coverage-limits.ts';
+import { perProject } from '../../project/snapshot.ts';
+import { scanFile } from '../../project/file-scan.ts';
+import { isInstalledDeclaration } from '../../project/installed/installed-wrappers.ts';
+import { importersOf } from '../../project/package-index.ts';
+import { importsClient, exportersFor } from '../../project/source-files.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
 
 export interface Implementation {
   readonly file: string;

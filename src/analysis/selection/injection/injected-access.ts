@@ -11,12 +11,12 @@
  *
  * The access of a value says how it leads to a transaction, for example by being called (access.ts).
  */
-import type { IrModule } from '../../ir/instructions.js';
-import { accessIn, CALLABLE, type ModuleAccess } from '../access.js';
-import { isCommonName } from '../names/common-names.js';
-import { accessOf, hasSpread, Spread, type Names } from '../names/spreading-names.js';
-import { reachOf } from '../reach.js';
-import type { ProjectScope } from '../scope.js';
+import type { IrModule } from '../../ir/instructions.ts';
+import { accessIn, CALLABLE, type ModuleAccess } from '../access.ts';
+import { isCommonName } from '../names/common-names.ts';
+import { accessOf, hasSpread, Spread, type Names } from '../names/spreading-names.ts';
+import { reachOf } from '../reach.ts';
+import type { ProjectScope } from '../scope.ts';
 
 /** The empty set of `Access` bits: the value does not lead to a transaction. */
 const NO_ACCESS = 0;

@@ -1,8 +1,8 @@
 /* Finds what a module may do with the values that other files pass to it. */
-import { oncePer } from '../../../support/memoize.js';
-import type { IrModule, Operand } from '../../ir/instructions.js';
-import { Flow, keyName, methodNameOf, STORING_METHODS } from '../flow.js';
-import { ownerOf } from '../names/member-owners.js';
+import { oncePer } from '../../../support/memoize.ts';
+import type { IrModule, Operand } from '../../ir/instructions.ts';
+import { Flow, keyName, methodNameOf, STORING_METHODS } from '../flow.ts';
+import { ownerOf } from '../names/member-owners.ts';
 
 interface InjectedNames {
   readonly used: ReadonlySet<string | undefined>;

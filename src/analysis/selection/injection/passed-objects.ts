@@ -8,19 +8,19 @@
  *   // An open transaction
  *   export const audit = (tx, entry) => tx.send({ topic: 'audit', messages: [entry] });
  */
-import { oncePer } from '../../../support/memoize.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { readSource } from '../../project/file-system.js';
-import { importersOf } from '../../project/package-index.js';
-import { withoutCommentLines, mayCall } from '../../project/scan.js';
-import { Access, DIRECT } from '../access.js';
-import { dependenciesOf, isTransactionFile, reachesTransactionFile } from '../transaction-files.js';
-import { exposesTransaction, sharesTransaction } from './exposure.js';
-import { accessIfInjected } from './injected-access.js';
-import { reachOf, runsTransaction } from '../reach.js';
-import { hasRecipients, injectableNames } from './recipients.js';
-import { SEND_METHODS } from '../relevance.js';
-import type { ProjectScope, Subject } from '../scope.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { readSource } from '../../project/file-system.ts';
+import { importersOf } from '../../project/package-index.ts';
+import { withoutCommentLines, mayCall } from '../../project/scan.ts';
+import { Access, DIRECT } from '../access.ts';
+import { dependenciesOf, isTransactionFile, reachesTransactionFile } from '../transaction-files.ts';
+import { exposesTransaction, sharesTransaction } from './exposure.ts';
+import { accessIfInjected } from './injected-access.ts';
+import { reachOf, runsTransaction } from '../reach.ts';
+import { hasRecipients, injectableNames } from './recipients.ts';
+import { SEND_METHODS } from '../relevance.ts';
+import type { ProjectScope, Subject } from '../scope.ts';
 
 /** Whether a value is no publisher itself, but has one as a member or returns an object that does. */
 const onlyHoldsPublisher = (access: number): boolean => (access & (DIRECT | Access.Member)) === Access.Member;

@@ -14,17 +14,17 @@
  * orders.js is a recipient of main.js. So `placeOrder` counts as a publisher in main.js, although the imports
  * of orders.js lead to no transaction.
  */
-import { onceByKey } from '../../../support/memoize.js';
-import type { IrModule } from '../../ir/instructions.js';
-import { readSource } from '../../project/file-system.js';
-import { loadModule } from '../../project/parse.js';
-import { withoutCommentLines, mayCall } from '../../project/scan.js';
-import { exportersOfImport } from '../../project/source-files.js';
-import { DIRECT } from '../access.js';
-import { dependenciesOf, reachesTransactionFile } from '../transaction-files.js';
-import { accessIfInjected, publishersAmong, publishersOf } from './injected-access.js';
-import { reachOf } from '../reach.js';
-import { perScope, type ProjectScope } from '../scope.js';
+import { onceByKey } from '../../../support/memoize.ts';
+import type { IrModule } from '../../ir/instructions.ts';
+import { readSource } from '../../project/file-system.ts';
+import { loadModule } from '../../project/parse.ts';
+import { withoutCommentLines, mayCall } from '../../project/scan.ts';
+import { exportersOfImport } from '../../project/source-files.ts';
+import { DIRECT } from '../access.ts';
+import { dependenciesOf, reachesTransactionFile } from '../transaction-files.ts';
+import { accessIfInjected, publishersAmong, publishersOf } from './injected-access.ts';
+import { reachOf } from '../reach.ts';
+import { perScope, type ProjectScope } from '../scope.ts';
 
 /** A recipient, with those of its functions that become publishers by the injection. */
 interface Recipient {

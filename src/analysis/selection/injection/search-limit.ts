@@ -2,18 +2,18 @@
  * Limits the search for injected publishers in a package. Which files may be executed depends only on the
  * import graph, and so not on which files are linted, or in which order.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { MAX_SEARCHED_FILES } from '../../coverage-limits.js';
-import { perProject } from '../../project/snapshot.js';
-import { sourcesNear } from '../../project/package-index.js';
-import { importsClient } from '../../project/source-files.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { MAX_SEARCHED_FILES } from '../../coverage-limits.ts';
+import { perProject } from '../../project/snapshot.ts';
+import { sourcesNear } from '../../project/package-index.ts';
+import { importsClient } from '../../project/source-files.ts';
 import {
   dependenciesOf,
   isTransactionFile,
   reachesTransactionFile,
   reachesKafka,
-} from '../transaction-files.js';
-import { reachableFrom } from '../../../support/work-list.js';
+} from '../transaction-files.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
 
 /** For each file, the length of its shortest chain of imports to a transaction or a client, plus one. */
 function distancesOf(files: readonly string[], root: string): Map<string, number> {

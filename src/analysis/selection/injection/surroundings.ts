@@ -2,14 +2,14 @@
  * Finds the files from which a file can get a producer or a publisher, by import or by injection. Nothing is
  * parsed.
  */
-import { MAX_INJECTION_DISTANCE } from '../../coverage-limits.js';
-import { scanFile } from '../../project/file-scan.js';
-import { readSource } from '../../project/file-system.js';
-import { importsIn, type ScannedImport } from '../../project/import-scan.js';
-import { decoratorsNear, importersOf } from '../../project/package-index.js';
-import { withoutCommentLines, mentions } from '../../project/scan.js';
-import { exportersOf } from '../../project/source-files.js';
-import { reachesKafka } from '../transaction-files.js';
+import { MAX_INJECTION_DISTANCE } from '../../coverage-limits.ts';
+import { scanFile } from '../../project/file-scan.ts';
+import { readSource } from '../../project/file-system.ts';
+import { importsIn, type ScannedImport } from '../../project/import-scan.ts';
+import { decoratorsNear, importersOf } from '../../project/package-index.ts';
+import { withoutCommentLines, mentions } from '../../project/scan.ts';
+import { exportersOf } from '../../project/source-files.ts';
+import { reachesKafka } from '../transaction-files.ts';
 
 /**
  * Matches code that awaits, catches, throws or may have an error-first callback: a function after a comma, or

@@ -2,29 +2,29 @@
  * Finds the files that inject a producer or publisher into a file. Names select the files, and executing
  * them decides; see engine/entry-points/wiring.ts.
  */
-import { looksLikeLogLevel } from '../../name-guesses/logging.js';
-import { lazy, onceByKey, oncePer } from '../../../support/memoize.js';
-import type { IrModule, Location } from '../../ir/instructions.js';
-import { readSource } from '../../project/file-system.js';
-import { importersOf } from '../../project/package-index.js';
-import { loadModule } from '../../project/parse.js';
-import { withoutCommentLines, mayCall, mentions } from '../../project/scan.js';
-import { exportersOfImport } from '../../project/source-files.js';
-import { spellingOf } from '../../project/spelling.js';
-import { Access, DIRECT } from '../access.js';
-import { isCommonName } from '../names/common-names.js';
-import { isInLargePackage } from '../names/distance.js';
-import { injectedNamesIn } from './injected-names.js';
-import { accessOf, hasSpread, Spread } from '../names/spreading-names.js';
-import { mayUse, reachOf } from '../reach.js';
-import { mayPassPublisherObject, mayPassTransaction } from './passed-objects.js';
-import { injectableNames } from './recipients.js';
-import { SEND_METHODS, TRANSACTION_METHODS } from '../relevance.js';
-import { dependenciesOf, reachesTransactionFile } from '../transaction-files.js';
-import type { ProjectScope, Subject } from '../scope.js';
-import { isBeyondSearchLimit, partlySearchedImportersOf, unsearchedImportersOf } from './search-limit.js';
-import { surroundingsOf, withImporters } from './surroundings.js';
-import { importsOnlyTypes } from '../types/type-imports.js';
+import { looksLikeLogLevel } from '../../name-guesses/logging.ts';
+import { lazy, onceByKey, oncePer } from '../../../support/memoize.ts';
+import type { IrModule, Location } from '../../ir/instructions.ts';
+import { readSource } from '../../project/file-system.ts';
+import { importersOf } from '../../project/package-index.ts';
+import { loadModule } from '../../project/parse.ts';
+import { withoutCommentLines, mayCall, mentions } from '../../project/scan.ts';
+import { exportersOfImport } from '../../project/source-files.ts';
+import { spellingOf } from '../../project/spelling.ts';
+import { Access, DIRECT } from '../access.ts';
+import { isCommonName } from '../names/common-names.ts';
+import { isInLargePackage } from '../names/distance.ts';
+import { injectedNamesIn } from './injected-names.ts';
+import { accessOf, hasSpread, Spread } from '../names/spreading-names.ts';
+import { mayUse, reachOf } from '../reach.ts';
+import { mayPassPublisherObject, mayPassTransaction } from './passed-objects.ts';
+import { injectableNames } from './recipients.ts';
+import { SEND_METHODS, TRANSACTION_METHODS } from '../relevance.ts';
+import { dependenciesOf, reachesTransactionFile } from '../transaction-files.ts';
+import type { ProjectScope, Subject } from '../scope.ts';
+import { isBeyondSearchLimit, partlySearchedImportersOf, unsearchedImportersOf } from './search-limit.ts';
+import { surroundingsOf, withImporters } from './surroundings.ts';
+import { importsOnlyTypes } from '../types/type-imports.ts';
 
 const OPERATIONS = [...SEND_METHODS, ...TRANSACTION_METHODS];
 

@@ -2,9 +2,9 @@
  * Finds the names that are too common in a package to identify a function, such as `update`, `options` and
  * `error` in most services.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { MAX_FILES_WITH_NAME } from '../../coverage-limits.js';
-import { relatedFilesNear, wordsOfFile } from './related-code.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { MAX_FILES_WITH_NAME } from '../../coverage-limits.ts';
+import { relatedFilesNear, wordsOfFile } from './related-code.ts';
 
 const fileCountsIn = oncePer((files: readonly string[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();

@@ -2,26 +2,26 @@
  * In a large package, nearly every file imports its way to Kafka, if only through a file of types. These
  * tests tell the files that are close to a transaction from the others.
  */
-import { onceByKey, oncePer } from '../../../support/memoize.js';
-import { reachableFrom } from '../../../support/work-list.js';
+import { onceByKey, oncePer } from '../../../support/memoize.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
 import {
   MAX_SMALL_CODE,
   MAX_SMALL_FILES,
   MAX_TOP_LEVEL_CALLS,
   MAX_TOP_LEVEL_INSTRUCTIONS,
-} from '../../coverage-limits.js';
-import type { IrModule } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { readSource } from '../../project/file-system.js';
-import { isLeftOutOfIndex } from '../../project/package-index.js';
-import { loadModule } from '../../project/parse.js';
-import { importsClient, isBarrel } from '../../project/source-files.js';
-import { Access } from '../access.js';
-import { commonMethodsIn } from './spreading-names.js';
-import { reachOf } from '../reach.js';
-import { relatedFilesNear, wordsOfFile } from './related-code.js';
-import { dependenciesOf, isTransactionFile, reachesKafka } from '../transaction-files.js';
-import { perScope, type ProjectScope } from '../scope.js';
+} from '../../coverage-limits.ts';
+import type { IrModule } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { readSource } from '../../project/file-system.ts';
+import { isLeftOutOfIndex } from '../../project/package-index.ts';
+import { loadModule } from '../../project/parse.ts';
+import { importsClient, isBarrel } from '../../project/source-files.ts';
+import { Access } from '../access.ts';
+import { commonMethodsIn } from './spreading-names.ts';
+import { reachOf } from '../reach.ts';
+import { relatedFilesNear, wordsOfFile } from './related-code.ts';
+import { dependenciesOf, isTransactionFile, reachesKafka } from '../transaction-files.ts';
+import { perScope, type ProjectScope } from '../scope.ts';
 
 export const CREATES_CLIENT = /\.(?:producer|consumer)\(|\bnew [\w$.]*(?:Kafka|Producer|Consumer)\b/;
 

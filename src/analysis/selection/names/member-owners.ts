@@ -2,10 +2,10 @@
  * The selection matches members by name, because it does not know what `bus` is in `bus.publish()`. This file
  * finds the members whose owner is evident, so that `axios.create()` is not taken for a service's `create`.
  */
-import { COMPUTING_BUILT_INS } from '../../../support/built-ins.js';
-import { oncePer } from '../../../support/memoize.js';
-import type { Import, IrModule } from '../../ir/instructions.js';
-import type { FlowCode } from '../flow.js';
+import { COMPUTING_BUILT_INS } from '../../../support/built-ins.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import type { Import, IrModule } from '../../ir/instructions.ts';
+import type { FlowCode } from '../flow.ts';
 
 /** The names of a module's functions and methods. */
 export const functionNamesIn = oncePer(

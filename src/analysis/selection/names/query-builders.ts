@@ -1,8 +1,8 @@
 /* Tells a database's `db.transaction().execute(callback)` from a producer's `transaction()`. */
-import { oncePer } from '../../../support/memoize.js';
-import type { Call, IrFunction, IrModule } from '../../ir/instructions.js';
-import { instructionsOf } from '../../ir/uses.js';
-import { SEND_METHODS, TRANSACTION_METHODS } from '../relevance.js';
+import { oncePer } from '../../../support/memoize.ts';
+import type { Call, IrFunction, IrModule } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { SEND_METHODS, TRANSACTION_METHODS } from '../relevance.ts';
 
 /** The methods of the builder that Kysely's `transaction()` returns. A client's returns a promise. */
 const BUILDER_METHOD = /^(?:execute|setIsolationLevel|setAccessMode)$/;

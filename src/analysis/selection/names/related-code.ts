@@ -2,12 +2,12 @@
  * The code of a package that can reach a transaction: the files that have one or import one, at any distance,
  * without their comments. The thresholds of the selection count only this, so other code changes no report.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { scanFile } from '../../project/file-scan.js';
-import { readSource } from '../../project/file-system.js';
-import { sourcesNear } from '../../project/package-index.js';
-import { withoutAllComments } from '../../project/scan.js';
-import { reachesTransactionFile } from '../transaction-files.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { scanFile } from '../../project/file-scan.ts';
+import { readSource } from '../../project/file-system.ts';
+import { sourcesNear } from '../../project/package-index.ts';
+import { withoutAllComments } from '../../project/scan.ts';
+import { reachesTransactionFile } from '../transaction-files.ts';
 
 const relatedAmong = oncePer((sources: readonly string[], root: string): readonly string[] =>
   sources.filter((source) => reachesTransactionFile(source, root)),

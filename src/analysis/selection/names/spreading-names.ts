@@ -11,8 +11,8 @@
  * invoices.js. `update` is common, and counts only in services.js and in the files that import that one.
  * Otherwise every `update()` in the package would be analysed. reach.ts computes these names for each file.
  */
-import { oncePer } from '../../../support/memoize.js';
-import { Access } from '../access.js';
+import { oncePer } from '../../../support/memoize.ts';
+import { Access } from '../access.ts';
 
 /** For each name, one number: the low bits say how it is used (`Access`), the others its {@link Spread}. */
 export type Names = ReadonlyMap<string, number>;

@@ -2,14 +2,14 @@
  * Finds the calls of an import's members that only share a name with a function that publishes.
  * `await queries.update(row)` runs no transaction if `queries` imports no publisher and is not given one.
  */
-import { lazy, oncePer } from '../../../support/memoize.js';
-import type { Call, IrModule, Operand } from '../../ir/instructions.js';
-import { operandsOf } from '../../ir/liveness.js';
-import { exportersOfImport } from '../../project/source-files.js';
-import type { CallRoles } from '../access.js';
-import { Flow } from '../flow.js';
-import { ownerOf } from './member-owners.js';
-import { reachesTransactionFile } from '../transaction-files.js';
+import { lazy, oncePer } from '../../../support/memoize.ts';
+import type { Call, IrModule, Operand } from '../../ir/instructions.ts';
+import { operandsOf } from '../../ir/liveness.ts';
+import { exportersOfImport } from '../../project/source-files.ts';
+import type { CallRoles } from '../access.ts';
+import { Flow } from '../flow.ts';
+import { ownerOf } from './member-owners.ts';
+import { reachesTransactionFile } from '../transaction-files.ts';
 
 /**
  * The specifiers of the imports with which a module does more than await their methods, as in

@@ -1,8 +1,8 @@
 /* What declared types refer to, without resolving them as the engine does. */
-import type { Import, IrModule } from '../../ir/instructions.js';
-import type { TypeExpression } from '../../ir/type-expression.js';
-import { namesClient } from '../../project/source-files.js';
-import { reachableFrom } from '../../../support/work-list.js';
+import type { Import, IrModule } from '../../ir/instructions.ts';
+import type { TypeExpression } from '../../ir/type-expression.ts';
+import { namesClient } from '../../project/source-files.ts';
+import { reachableFrom } from '../../../support/work-list.ts';
 
 function childrenOf(type: TypeExpression, { types }: IrModule): Iterable<TypeExpression> {
   switch (type.is) {

@@ -1,9 +1,9 @@
 /* Tells an import of types from one of values, without parsing. */
-import { onceByKey } from '../../../support/memoize.js';
-import { perSnapshot, perProject } from '../../project/snapshot.js';
-import { scanFile } from '../../project/file-scan.js';
-import { readSource } from '../../project/file-system.js';
-import { exportersOf } from '../../project/source-files.js';
+import { onceByKey } from '../../../support/memoize.ts';
+import { perSnapshot, perProject } from '../../project/snapshot.ts';
+import { scanFile } from '../../project/file-scan.ts';
+import { readSource } from '../../project/file-system.ts';
+import { exportersOf } from '../../project/source-files.ts';
 
 const VALUE_DECLARATION = /\b(?:class|const|let|var|function|namespace)\s+([\w$]+)/g;
 

@@ -6,11 +6,11 @@
  *     await put(tx, record);
  *   }
  */
-import { oncePer } from '../../../support/memoize.js';
-import type { Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.js';
-import { allInstructionsOf, instructionsOf } from '../../ir/uses.js';
-import { keyName } from '../flow.js';
-import { hasTransactionType } from './transaction-types.js';
+import { oncePer } from '../../../support/memoize.ts';
+import type { Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.ts';
+import { allInstructionsOf, instructionsOf } from '../../ir/uses.ts';
+import { keyName } from '../flow.ts';
+import { hasTransactionType } from './transaction-types.ts';
 
 export interface TypedTransactions {
   /** The functions that declare such a value. */

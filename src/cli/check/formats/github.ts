@@ -1,6 +1,6 @@
-import { NAMESPACE } from '../../../presets.js';
-import { withVisibleControls } from '../../terminal/control-characters.js';
-import { noteText, withRecipe, type CheckResult } from '../result.js';
+import { NAMESPACE } from '../../../presets.ts';
+import { withVisibleControls } from '../../terminal/control-characters.ts';
+import { noteText, withRecipe, type CheckResult } from '../result.ts';
 
 /** The runner decodes `%`, CR and LF in a message, and also `:` and `,` in a property. */
 const message = (text: string): string =>

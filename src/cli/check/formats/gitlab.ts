@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { NAMESPACE } from '../../../presets.js';
-import { withRecipe, type CheckResult } from '../result.js';
+import { NAMESPACE } from '../../../presets.ts';
+import { withRecipe, type CheckResult } from '../result.ts';
 
 /**
  * The reports in GitLab's code quality format. A fingerprint has no line number, so a report that moves is

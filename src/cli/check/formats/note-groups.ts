@@ -1,5 +1,5 @@
 /* Groups the notes that have one cause, so that the terminal prints each cause once. */
-import { notePlace, type Note } from '../result.js';
+import { notePlace, type Note } from '../result.ts';
 
 const MAX_PLACES = 5;
 

@@ -1,9 +1,9 @@
-import { relativePath } from '../../../support/relative-path.js';
-import { withVisibleControls } from '../../terminal/control-characters.js';
-import type { Paint } from '../../terminal/paint.js';
-import { foldersUpTo, isInside } from '../../../analysis/project/file-system.js';
-import { repositoryOf } from '../../paths.js';
-import type { FileChange } from '../fix-files.js';
+import { relativePath } from '../../../support/relative-path.ts';
+import { withVisibleControls } from '../../terminal/control-characters.ts';
+import type { Paint } from '../../terminal/paint.ts';
+import { foldersUpTo, isInside } from '../../../analysis/project/file-system.ts';
+import { repositoryOf } from '../../paths.ts';
+import type { FileChange } from '../fix-files.ts';
 
 /**
  * The folder in which a patch applies. Neither `git apply` nor `patch` takes a path with `..`, so for a file

@@ -1,10 +1,10 @@
 import type { Rule } from 'eslint';
 import manifest from '../../../../package.json' with { type: 'json' };
-import { NAMESPACE } from '../../../presets.js';
-import plugin from '../../../index.js';
-import { pageOf } from '../../rule-pages.js';
-import { noteText, withRecipe, type CheckResult, type Report, type ReportStep } from '../result.js';
-import { summaryOf } from './summary.js';
+import { NAMESPACE } from '../../../presets.ts';
+import plugin from '../../../index.ts';
+import { pageOf } from '../../rule-pages.ts';
+import { noteText, withRecipe, type CheckResult, type Report, type ReportStep } from '../result.ts';
+import { summaryOf } from './summary.ts';
 
 /** In SARIF, square brackets make a link, and braces a placeholder. */
 const messageOf = (text: string): { text: string } => ({

@@ -1,5 +1,5 @@
-import { counted } from '../../terminal/counted.js';
-import { UNKNOWN_CLIENT_ID } from '../coverage.js';
+import { counted } from '../../terminal/counted.ts';
+import { UNKNOWN_CLIENT_ID } from '../coverage.ts';
 import {
   KEPT_PRODUCER_NOTE,
   UNCHECKED,
@@ -7,7 +7,7 @@ import {
   type CheckResult,
   type FileCoverage,
   type Report,
-} from '../result.js';
+} from '../result.ts';
 
 export const countOf = (reports: readonly Report[], severity: Report['severity']): number =>
   reports.filter((report) => report.severity === severity).length;

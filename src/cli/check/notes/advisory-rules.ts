@@ -2,9 +2,9 @@
  * `check` prints notes in place of the advisory rules, `no-unrecovered-producer` and
  * `no-unchecked-transaction`. This file makes a rule's disable comments and reports agree with its notes.
  */
-import { parseSourceFile, type SourceFile } from '../../source-file.js';
-import { suppressedReports } from '../../suppressed-reports.js';
-import type { Note, Report } from '../result.js';
+import { parseSourceFile, type SourceFile } from '../../source-file.ts';
+import { suppressedReports } from '../../suppressed-reports.ts';
+import type { Note, Report } from '../result.ts';
 
 /** Whether a report is that of a note's advisory rule, on the note's line. Both then say the same. */
 export const isReportOf = (

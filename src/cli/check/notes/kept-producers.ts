@@ -1,20 +1,20 @@
 /* Words the notes on producers that stay in use after a failure. */
-import { keptProducersOf } from '../../../analysis/index.js';
-import { realPathOf } from '../../../analysis/project/file-system.js';
-import type { ExaminedFiles } from '../../../analysis/results/notes/importers.js';
-import { rules } from '../../../rules/index.js';
-import { filledIn, joined } from '../../../rules/messages/diagnostics.js';
+import { keptProducersOf } from '../../../analysis/index.ts';
+import { realPathOf } from '../../../analysis/project/file-system.ts';
+import type { ExaminedFiles } from '../../../analysis/results/notes/importers.ts';
+import { rules } from '../../../rules/index.ts';
+import { filledIn, joined } from '../../../rules/messages/diagnostics.ts';
 import {
   KEPT_PRODUCER_MESSAGES,
   messageIdOf,
   placeholdersOf,
-} from '../../../rules/messages/kept-producers.js';
-import { asksForRecovery } from '../../../rules/no-unrecovered-producer.js';
-import type { LintedFile, SourceFile } from '../../source-file.js';
-import { recipePointer } from '../recipe-pointer.js';
-import { producerApiOf } from '../recreation.js';
-import { KEPT_PRODUCER_NOTE, UNCHECKED, type Note } from '../result.js';
-import { OMISSIONS } from './omissions.js';
+} from '../../../rules/messages/kept-producers.ts';
+import { asksForRecovery } from '../../../rules/no-unrecovered-producer.ts';
+import type { LintedFile, SourceFile } from '../../source-file.ts';
+import { recipePointer } from '../recipe-pointer.ts';
+import { producerApiOf } from '../recreation.ts';
+import { KEPT_PRODUCER_NOTE, UNCHECKED, type Note } from '../result.ts';
+import { OMISSIONS } from './omissions.ts';
 
 const SEARCH_IS_CUT = ' Not every importer of this file was analysed, and one of them may recover.';
 

@@ -1,9 +1,9 @@
 /* Words the notes on what a limit has left out of the analysis of a file. */
-import { MAX_ACTIVATIONS, MAX_ANALYSED_IMPORTERS } from '../../../analysis/coverage-limits.js';
-import type { Omission } from '../../../analysis/result.js';
-import { lineKeyOf } from '../../../analysis/results/line-key.js';
-import type { Cause } from '../../../analysis/results/notes/unchecked-causes.js';
-import type { CallerNote, CheckedFiles } from './unchecked-callers.js';
+import { MAX_ACTIVATIONS, MAX_ANALYSED_IMPORTERS } from '../../../analysis/coverage-limits.ts';
+import type { Omission } from '../../../analysis/result.ts';
+import { lineKeyOf } from '../../../analysis/results/line-key.ts';
+import type { Cause } from '../../../analysis/results/notes/unchecked-causes.ts';
+import type { CallerNote, CheckedFiles } from './unchecked-callers.ts';
 
 export const OMISSIONS = {
   importers: {

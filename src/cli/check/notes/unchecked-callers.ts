@@ -1,8 +1,8 @@
 /* Words the notes on callers that can do harm, and were not fully checked. */
-import type { FileLine } from '../../../analysis/explanation.js';
-import type { Concern, UncheckedCall, UnreachedCall } from '../../../analysis/result.js';
-import { lineKeyOf } from '../../../analysis/results/line-key.js';
-import type { Cause } from '../../../analysis/results/notes/unchecked-causes.js';
+import type { FileLine } from '../../../analysis/explanation.ts';
+import type { Concern, UncheckedCall, UnreachedCall } from '../../../analysis/result.ts';
+import { lineKeyOf } from '../../../analysis/results/line-key.ts';
+import type { Cause } from '../../../analysis/results/notes/unchecked-causes.ts';
 
 const NO_REPEAT = 'Make sure that a call is not repeated after a failed commit.';
 

@@ -2,15 +2,15 @@
  * Names the decorators from packages on methods that send. The analysis runs such a method once, but
  * `@Retryable()` may repeat it.
  */
-import { isNonBlockingMiddleware } from '../../../analysis/models/frameworks.js';
-import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
-import type { Analysis } from '../../../analysis/result.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.js';
-import { importedFrom } from '../../../support/syntax/imported-from.js';
-import { spelledName } from '../../../analysis/results/notes/kafka-lookalikes.js';
-import type { RunFile } from '../run-file.js';
-import { UNCHECKED, type Note } from '../result.js';
-import { unknownDecorator } from '../../../analysis/results/notes/unchecked-causes.js';
+import { isNonBlockingMiddleware } from '../../../analysis/models/frameworks.ts';
+import { resolveSpecifier } from '../../../analysis/project/resolution/resolver.ts';
+import type { Analysis } from '../../../analysis/result.ts';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../../support/syntax/estree.ts';
+import { importedFrom } from '../../../support/syntax/imported-from.ts';
+import { spelledName } from '../../../analysis/results/notes/kafka-lookalikes.ts';
+import type { RunFile } from '../run-file.ts';
+import { UNCHECKED, type Note } from '../result.ts';
+import { unknownDecorator } from '../../../analysis/results/notes/unchecked-causes.ts';
 
 const RETRYING = /retr[yi]|back-?off|resilien/i;
 /** The names with which frameworks declare a route or a resolver, or trace a call. */

@@ -4,17 +4,17 @@
  * clean result.
  */
 import { dirname } from 'node:path';
-import { packageFolderOf } from '../../../analysis/project/resolution/manifest.js';
-import { withoutCommentLines } from '../../../analysis/project/scan.js';
-import type { Begin } from '../../../analysis/result.js';
-import { locationKey } from '../../../analysis/results/line-key.js';
-import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.js';
-import { walk } from '../../../support/syntax/walk.js';
-import { mayBeBegin } from '../../../analysis/results/notes/kafka-lookalikes.js';
-import { parseSourceFile } from '../../source-file.js';
-import type { RunFile } from '../run-file.js';
-import { UNCHECKED, type Note } from '../result.js';
-import { UNKNOWN_ORIGIN } from '../../../analysis/results/notes/unchecked-causes.js';
+import { packageFolderOf } from '../../../analysis/project/resolution/manifest.ts';
+import { withoutCommentLines } from '../../../analysis/project/scan.ts';
+import type { Begin } from '../../../analysis/result.ts';
+import { locationKey } from '../../../analysis/results/line-key.ts';
+import { AST_NODE_TYPES as T } from '../../../support/syntax/estree.ts';
+import { walk } from '../../../support/syntax/walk.ts';
+import { mayBeBegin } from '../../../analysis/results/notes/kafka-lookalikes.ts';
+import { parseSourceFile } from '../../source-file.ts';
+import type { RunFile } from '../run-file.ts';
+import { UNCHECKED, type Note } from '../result.ts';
+import { UNKNOWN_ORIGIN } from '../../../analysis/results/notes/unchecked-causes.ts';
 
 const TRANSACTIONAL_ID = /transactional\W?id/i;
 

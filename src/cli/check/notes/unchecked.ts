@@ -1,47 +1,47 @@
 /* Names the transactions that a run could not check. */
-import type { FileLine } from '../../../analysis/explanation.js';
-import { analysisOf, concernOfUntraced, examinedFileOf, unreachedCallsOf } from '../../../analysis/index.js';
-import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
-import type { Begin, Footprint, Omission } from '../../../analysis/result.js';
-import { summaryOf, type FileSummary } from '../../../analysis/results/notes/importers.js';
+import type { FileLine } from '../../../analysis/explanation.ts';
+import { analysisOf, concernOfUntraced, examinedFileOf, unreachedCallsOf } from '../../../analysis/index.ts';
+import { splitSpecifier } from '../../../analysis/project/resolution/manifest.ts';
+import type { Begin, Footprint, Omission } from '../../../analysis/result.ts';
+import { summaryOf, type FileSummary } from '../../../analysis/results/notes/importers.ts';
 import {
   COMPONENT,
   isOfOwnTransaction,
   untracedSend,
   type Cause,
-} from '../../../analysis/results/notes/unchecked-causes.js';
+} from '../../../analysis/results/notes/unchecked-causes.ts';
 import {
   uncheckedTransactionsIn,
   untracedIn,
   type UncheckedTransaction,
-} from '../../../analysis/results/notes/unchecked-transactions.js';
-import { scanFile } from '../../../analysis/project/file-scan.js';
-import { realPathOf } from '../../../analysis/project/file-system.js';
-import { importersOf } from '../../../analysis/project/package-index.js';
-import { hasClientDependency } from '../../../analysis/project/resolution/packages.js';
-import { projectRootOf } from '../../../analysis/project/resolution/project-root.js';
-import { exportersOf } from '../../../analysis/project/source-files.js';
-import { mayHaveUntracedBegin } from '../../../analysis/name-guesses/kafka.js';
-import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
-import { relativePath } from '../../../support/relative-path.js';
-import { isComponent } from '../../component-file.js';
-import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../../source-file.js';
+} from '../../../analysis/results/notes/unchecked-transactions.ts';
+import { scanFile } from '../../../analysis/project/file-scan.ts';
+import { realPathOf } from '../../../analysis/project/file-system.ts';
+import { importersOf } from '../../../analysis/project/package-index.ts';
+import { hasClientDependency } from '../../../analysis/project/resolution/packages.ts';
+import { projectRootOf } from '../../../analysis/project/resolution/project-root.ts';
+import { exportersOf } from '../../../analysis/project/source-files.ts';
+import { mayHaveUntracedBegin } from '../../../analysis/name-guesses/kafka.ts';
+import { SETTINGS_KEY, settingsOf } from '../../../settings.ts';
+import { relativePath } from '../../../support/relative-path.ts';
+import { isComponent } from '../../component-file.ts';
+import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../../source-file.ts';
 import {
   stepLimitNotes,
   unreachedCallNotes,
   untracedCallNotes,
   type CallerNote,
   type CheckedFiles,
-} from './unchecked-callers.js';
-import { omissionNotes } from './omissions.js';
-import { decoratorNotes } from './unchecked-decorators.js';
-import { silentPackageNotes } from './unchecked-packages.js';
-import { searchedFileOf, type RunFile } from '../run-file.js';
-import { notePlace, UNCHECKED, type Note } from '../result.js';
-import { unfollowedCalls } from '../../../analysis/results/notes/unfollowed-calls.js';
-import { unreadableWrapperNotes } from './unreadable-wrappers.js';
-import { unresolvedImportNotes } from './unresolved-imports.js';
-import { unindexedPackageNotes, unsearchedImporterNotes } from './unsearched-importers.js';
+} from './unchecked-callers.ts';
+import { omissionNotes } from './omissions.ts';
+import { decoratorNotes } from './unchecked-decorators.ts';
+import { silentPackageNotes } from './unchecked-packages.ts';
+import { searchedFileOf, type RunFile } from '../run-file.ts';
+import { notePlace, UNCHECKED, type Note } from '../result.ts';
+import { unfollowedCalls } from '../../../analysis/results/notes/unfollowed-calls.ts';
+import { unreadableWrapperNotes } from './unreadable-wrappers.ts';
+import { unresolvedImportNotes } from './unresolved-imports.ts';
+import { unindexedPackageNotes, unsearchedImporterNotes } from './unsearched-importers.ts';
 
 /** Whether a file is the target, imports it, or is imported by it, as a base class is. */
 const isLinkedTo = ({ file, root }: RunFile, target: string): boolean =>
@@ -65,7 +65,11 @@ export class UncheckedNotes {
    */
   readonly unseenWorkLines = new Set<string>();
 
-  constructor(private readonly cwd: string) {}
+  private readonly cwd: string;
+
+  constructor(cwd: string) {
+    this.cwd = cwd;
+  }
 
   /** @param linted - The file as it was analysed, if it was. */
   add(source: SourceFile, linted?: ParsedFile): void {

@@ -1,25 +1,25 @@
 /* Finds the installed wrappers that the checked files import, and that the analysis cannot read. */
-import { scanFile } from '../../../analysis/project/file-scan.js';
-import { versionOf } from '../../../analysis/project/file-system.js';
-import { installedPackageOf } from '../../../analysis/project/installed/installed-paths.js';
+import { scanFile } from '../../../analysis/project/file-scan.ts';
+import { versionOf } from '../../../analysis/project/file-system.ts';
+import { installedPackageOf } from '../../../analysis/project/installed/installed-paths.ts';
 import {
   filesBehind,
   filesIn,
   mentionsTransactions,
   obstacleIn,
   type UnreadableFile,
-} from '../../../analysis/project/installed/installed-wrappers.js';
-import { splitSpecifier } from '../../../analysis/project/resolution/manifest.js';
-import { isOwnPath } from '../../../analysis/project/resolution/packages.js';
-import { findUnsearchedFileOf, resolveSpecifier } from '../../../analysis/project/resolution/resolver.js';
-import type { Footprint } from '../../../analysis/result.js';
-import { findWrapper } from '../../../analysis/kafka/wrappers.js';
-import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
-import { onceByKey } from '../../../support/memoize.js';
-import { contextOf } from '../../source-file.js';
-import { UNCHECKED, type Note } from '../result.js';
-import { unreadableWrapper } from '../../../analysis/results/notes/unchecked-causes.js';
-import { lineOfImport, type RunFile } from '../run-file.js';
+} from '../../../analysis/project/installed/installed-wrappers.ts';
+import { splitSpecifier } from '../../../analysis/project/resolution/manifest.ts';
+import { isOwnPath } from '../../../analysis/project/resolution/packages.ts';
+import { findUnsearchedFileOf, resolveSpecifier } from '../../../analysis/project/resolution/resolver.ts';
+import type { Footprint } from '../../../analysis/result.ts';
+import { findWrapper } from '../../../analysis/kafka/wrappers.ts';
+import { SETTINGS_KEY, settingsOf } from '../../../settings.ts';
+import { onceByKey } from '../../../support/memoize.ts';
+import { contextOf } from '../../source-file.ts';
+import { UNCHECKED, type Note } from '../result.ts';
+import { unreadableWrapper } from '../../../analysis/results/notes/unchecked-causes.ts';
+import { lineOfImport, type RunFile } from '../run-file.ts';
 
 /**
  * Whether a file, or one that it imports, mentions transactions. If the file is a package's manifest, or is

@@ -4,27 +4,27 @@
  */
 import { isBuiltin } from 'node:module';
 import { dirname } from 'node:path';
-import { findWrapper } from '../../../analysis/kafka/wrappers.js';
-import { declaredExportsOf, scanFile } from '../../../analysis/project/file-scan.js';
-import type { ScannedImport } from '../../../analysis/project/import-scan.js';
+import { findWrapper } from '../../../analysis/kafka/wrappers.ts';
+import { declaredExportsOf, scanFile } from '../../../analysis/project/file-scan.ts';
+import type { ScannedImport } from '../../../analysis/project/import-scan.ts';
 import {
   manifestIn,
   packageFolderOf,
   splitSpecifier,
-} from '../../../analysis/project/resolution/manifest.js';
-import { installedFolderOf, isOwnPath } from '../../../analysis/project/resolution/packages.js';
-import { declaredRange } from '../../../analysis/project/resolution/project-root.js';
-import { resolveSpecifier, type ImportTarget } from '../../../analysis/project/resolution/resolver.js';
-import { mayCall, mentions, withoutCommentLines } from '../../../analysis/project/scan.js';
-import type { Begin } from '../../../analysis/result.js';
-import { isClientPackage } from '../../../clients/packages.js';
-import { SETTINGS_KEY, settingsOf } from '../../../settings.js';
-import { onceByKey } from '../../../support/memoize.js';
-import { contextOf } from '../../source-file.js';
-import { lineOfImport, type RunFile } from '../run-file.js';
-import { UNCHECKED, type Note } from '../result.js';
-import { isMissingImport, unresolvedImport } from '../../../analysis/results/notes/unchecked-causes.js';
-import { areInRelatedPackages, modulePathOf } from '../../../analysis/results/notes/unfollowed-calls.js';
+} from '../../../analysis/project/resolution/manifest.ts';
+import { installedFolderOf, isOwnPath } from '../../../analysis/project/resolution/packages.ts';
+import { declaredRange } from '../../../analysis/project/resolution/project-root.ts';
+import { resolveSpecifier, type ImportTarget } from '../../../analysis/project/resolution/resolver.ts';
+import { mayCall, mentions, withoutCommentLines } from '../../../analysis/project/scan.ts';
+import type { Begin } from '../../../analysis/result.ts';
+import { isClientPackage } from '../../../clients/packages.ts';
+import { SETTINGS_KEY, settingsOf } from '../../../settings.ts';
+import { onceByKey } from '../../../support/memoize.ts';
+import { contextOf } from '../../source-file.ts';
+import { lineOfImport, type RunFile } from '../run-file.ts';
+import { UNCHECKED, type Note } from '../result.ts';
+import { isMissingImport, unresolvedImport } from '../../../analysis/results/notes/unchecked-causes.ts';
+import { areInRelatedPackages, modulePathOf } from '../../../analysis/results/notes/unfollowed-calls.ts';
 
 /** A file of the project that runs a transaction. */
 interface Publisher {

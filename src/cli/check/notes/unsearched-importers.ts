@@ -1,12 +1,12 @@
 /* Tells where a search of a package's files has reached its limit. */
 import { dirname } from 'node:path';
-import { MAX_INDEXED_FILES, MAX_SEARCHED_FILES } from '../../../analysis/coverage-limits.js';
-import { isIndexed } from '../../../analysis/project/package-index.js';
-import { packageFolderOf } from '../../../analysis/project/resolution/manifest.js';
-import { unsearchedImportersOf } from '../../../analysis/selection/injection/search-limit.js';
-import { relativePath } from '../../../support/relative-path.js';
-import type { RunFile } from '../run-file.js';
-import { UNCHECKED, type Note } from '../result.js';
+import { MAX_INDEXED_FILES, MAX_SEARCHED_FILES } from '../../../analysis/coverage-limits.ts';
+import { isIndexed } from '../../../analysis/project/package-index.ts';
+import { packageFolderOf } from '../../../analysis/project/resolution/manifest.ts';
+import { unsearchedImportersOf } from '../../../analysis/selection/injection/search-limit.ts';
+import { relativePath } from '../../../support/relative-path.ts';
+import type { RunFile } from '../run-file.ts';
+import { UNCHECKED, type Note } from '../result.ts';
 
 /** One note for each package, at the first file whose search was cut. */
 export function unsearchedImporterNotes(places: readonly RunFile[]): Note[] {

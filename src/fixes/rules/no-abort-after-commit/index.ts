@@ -8,18 +8,18 @@
  *
  *   catch (error) { if (!tx.isActive()) throw error; await tx.abort(); markAborted(); }
  */
-import type { Finding } from '../../../analysis/result.js';
-import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../../support/syntax/exits.js';
-import { hasType } from '../../../support/syntax/node-kinds.js';
-import { chainEnd } from '../../../support/syntax/promise-chain.js';
-import { ASSUMES_ABORT, DOUBLES_RECORD, SAFE } from '../../applicability.js';
-import { limited, type Candidate, type FixContext, type Source, type Unnamed } from '../../candidate.js';
-import { guarded } from '../../editing/abort-guard.js';
-import { replaced, type Change } from '../../editing/change.js';
-import { indentAt, isFirstOnLine, moved } from '../../editing/layout.js';
-import { namedErrorOf } from '../../editing/names.js';
+import type { Finding } from '../../../analysis/result.ts';
+import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.ts';
+import { alwaysLeaves, exitsOf } from '../../../support/syntax/exits.ts';
+import { hasType } from '../../../support/syntax/node-kinds.ts';
+import { chainEnd } from '../../../support/syntax/promise-chain.ts';
+import { ASSUMES_ABORT, DOUBLES_RECORD, SAFE } from '../../applicability.ts';
+import { limited, type Candidate, type FixContext, type Source, type Unnamed } from '../../candidate.ts';
+import { guarded } from '../../editing/abort-guard.ts';
+import { replaced, type Change } from '../../editing/change.ts';
+import { indentAt, isFirstOnLine, moved } from '../../editing/layout.ts';
+import { namedErrorOf } from '../../editing/names.ts';
 import {
   awaitingStatement,
   conditional,
@@ -29,13 +29,13 @@ import {
   prepended,
   statementsAfter,
   type StatementList,
-} from '../../editing/statements.js';
-import { mayDo } from '../../effects.js';
-import { isResponse, assumesAbort, statementsAfterAbort } from '../../preconditions/after-abort.js';
-import { hasOtherFailures } from '../../preconditions/failures.js';
-import { alwaysThrows, caughtNameOf, isUnguarded } from '../../preconditions/handlers.js';
-import { mentionsRollback } from '../../preconditions/prose.js';
-import { skippableAbortOf, type SkippableAbort } from './skippable-abort.js';
+} from '../../editing/statements.ts';
+import { mayDo } from '../../effects.ts';
+import { isResponse, assumesAbort, statementsAfterAbort } from '../../preconditions/after-abort.ts';
+import { hasOtherFailures } from '../../preconditions/failures.ts';
+import { alwaysThrows, caughtNameOf, isUnguarded } from '../../preconditions/handlers.ts';
+import { mentionsRollback } from '../../preconditions/prose.ts';
+import { skippableAbortOf, type SkippableAbort } from './skippable-abort.ts';
 
 /**
  * Runs the abort only if its condition holds.

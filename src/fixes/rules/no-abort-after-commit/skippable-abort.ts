@@ -4,26 +4,26 @@
  *
  *   await tx.abort().catch((abortError) => logger.warn(abortError));
  */
-import { profileOf } from '../../../clients/index.js';
-import { oncePer } from '../../../support/memoize.js';
-import { contains, enclosingTry } from '../../../support/syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
-import { exitsOf } from '../../../support/syntax/exits.js';
-import { isFunction } from '../../../support/syntax/node-kinds.js';
+import { profileOf } from '../../../clients/index.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import { contains, enclosingTry } from '../../../support/syntax/enclosing.ts';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.ts';
+import { exitsOf } from '../../../support/syntax/exits.ts';
+import { isFunction } from '../../../support/syntax/node-kinds.ts';
 import {
   chainEnd,
   discardOf,
   nextInChain,
   rejectionHandlerOf,
-} from '../../../support/syntax/promise-chain.js';
-import { lastNameOf } from '../../../support/syntax/static-name.js';
-import { isCalled } from '../../../support/syntax/usage.js';
-import { nodesIn, someNode } from '../../../support/syntax/walk.js';
-import { directOperationsAt, reaches } from '../../calls.js';
-import { clientOf, type FixContext, type Source } from '../../candidate.js';
-import { awaitingStatement, statementsAfter } from '../../editing/statements.js';
-import { doesOnly, PASSIVE } from '../../effects.js';
-import { isUnguarded } from '../../preconditions/handlers.js';
+} from '../../../support/syntax/promise-chain.ts';
+import { lastNameOf } from '../../../support/syntax/static-name.ts';
+import { isCalled } from '../../../support/syntax/usage.ts';
+import { nodesIn, someNode } from '../../../support/syntax/walk.ts';
+import { directOperationsAt, reaches } from '../../calls.ts';
+import { clientOf, type FixContext, type Source } from '../../candidate.ts';
+import { awaitingStatement, statementsAfter } from '../../editing/statements.ts';
+import { doesOnly, PASSIVE } from '../../effects.ts';
+import { isUnguarded } from '../../preconditions/handlers.ts';
 
 /** An abort that can be skipped without skipping anything else. */
 export interface SkippableAbort {

@@ -1,7 +1,7 @@
 /* Compares the findings of the analysis with the violations that the runs of a program show. */
-import type { Analysis, Finding } from '../../../../src/analysis/result.js';
-import { INVARIANTS, type Reporters, type Violation } from '../../../harness/oracle/invariants.js';
-import type { Exploration } from './explore.js';
+import type { Analysis, Finding } from '../../../../src/analysis/result.ts';
+import { INVARIANTS, type Reporters, type Violation } from '../../../harness/oracle/invariants.ts';
+import type { Exploration } from './explore.ts';
 
 /**
  * - `confirmed`: a run shows what the finding says, for every row that it names.

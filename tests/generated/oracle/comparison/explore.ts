@@ -2,20 +2,20 @@
  * Runs a program with every group of errors injected at every call, then with further failures in whatever it
  * does next.
  */
-import type { ErrorVariant } from '../../../../src/clients/index.js';
-import { fakes } from '../../../harness/oracle/fakes/index.js';
+import type { ErrorVariant } from '../../../../src/clients/index.ts';
+import { fakes } from '../../../harness/oracle/fakes/index.ts';
 import {
   causeLostIn,
   effectOf,
   isAnsweredByClient,
   violationsOf,
   type Violation,
-} from '../../../harness/oracle/invariants.js';
-import type { Program } from '../../../harness/oracle/program.js';
-import { run, type Driver } from '../../../harness/oracle/run.js';
-import type { OperationEvent, Fault, Trace } from '../../../harness/oracle/trace.js';
-import type { Group } from './groups.js';
-import { KnownRuns, type InputLog, type KnownRun } from './known-runs.js';
+} from '../../../harness/oracle/invariants.ts';
+import type { Program } from '../../../harness/oracle/program.ts';
+import { run, type Driver } from '../../../harness/oracle/run.ts';
+import type { OperationEvent, Fault, Trace } from '../../../harness/oracle/trace.ts';
+import type { Group } from './groups.ts';
+import { KnownRuns, type InputLog, type KnownRun } from './known-runs.ts';
 
 /** One invocation of a program, with its arguments. */
 export interface Call {

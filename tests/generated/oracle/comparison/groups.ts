@@ -1,8 +1,8 @@
-import type { CallStyle, ClientId, ErrorVariant } from '../../../../src/clients/index.js';
-import { variantTable } from '../../../../src/analysis/domain/variants.js';
-import type { Operation } from '../../../../src/taxonomy/index.js';
-import { errorOf } from '../../../harness/oracle/fakes/error-of.js';
-import { effectOf, type Effect } from '../../../harness/oracle/invariants.js';
+import type { CallStyle, ClientId, ErrorVariant } from '../../../../src/clients/index.ts';
+import { variantTable } from '../../../../src/analysis/domain/variants.ts';
+import type { Operation } from '../../../../src/taxonomy/index.ts';
+import { errorOf } from '../../../harness/oracle/fakes/error-of.ts';
+import { effectOf, type Effect } from '../../../harness/oracle/invariants.ts';
 
 /** Errors of one category that a program cannot distinguish, with a representative. */
 export interface Group {

@@ -1,5 +1,5 @@
-import type { Fault, Trace } from '../../../harness/oracle/trace.js';
-import type { Call } from './explore.js';
+import type { Fault, Trace } from '../../../harness/oracle/trace.ts';
+import type { Call } from './explore.ts';
 
 /** An input that a run has read, and its value. */
 export interface Input<C extends Call> {
@@ -39,7 +39,11 @@ export class KnownRuns<C extends Call> {
   readonly #faults = new Map<string, Fault>();
   readonly #ids = new Map<object, number>();
 
-  constructor(private readonly inputs: InputLog<C>) {}
+  private readonly inputs: InputLog<C>;
+
+  constructor(inputs: InputLog<C>) {
+    this.inputs = inputs;
+  }
 
   #id(value: object): number {
     let id = this.#ids.get(value);

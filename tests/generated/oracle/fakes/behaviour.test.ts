@@ -5,14 +5,14 @@ import {
   type Behaviour,
   type CallStyle,
   type ErrorVariant,
-} from '../../../../src/clients/index.js';
-import type { Operation } from '../../../../src/taxonomy/index.js';
-import type { ConsumedRecord } from '../../../harness/oracle/back-end.js';
-import { plainProgram } from '../../../harness/oracle/program.js';
-import { run, type Driver } from '../../../harness/oracle/run.js';
-import type { Fault, Trace } from '../../../harness/oracle/trace.js';
-import { CLIENTS_IN_USE, type ClientInUse } from '../../../harness/oracle/fakes/clients-in-use.js';
-import { fakes } from '../../../harness/oracle/fakes/index.js';
+} from '../../../../src/clients/index.ts';
+import type { Operation } from '../../../../src/taxonomy/index.ts';
+import type { ConsumedRecord } from '../../../harness/oracle/back-end.ts';
+import { plainProgram } from '../../../harness/oracle/program.ts';
+import { run, type Driver } from '../../../harness/oracle/run.ts';
+import type { Fault, Trace } from '../../../harness/oracle/trace.ts';
+import { CLIENTS_IN_USE, type ClientInUse } from '../../../harness/oracle/fakes/clients-in-use.ts';
+import { fakes } from '../../../harness/oracle/fakes/index.ts';
 
 const require = createRequire(import.meta.url);
 

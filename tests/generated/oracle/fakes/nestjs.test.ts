@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { plainProgram } from '../../../harness/oracle/program.js';
-import { run, type Driver } from '../../../harness/oracle/run.js';
-import { fakes } from '../../../harness/oracle/fakes/index.js';
+import { plainProgram } from '../../../harness/oracle/program.ts';
+import { run, type Driver } from '../../../harness/oracle/run.ts';
+import { fakes } from '../../../harness/oracle/fakes/index.ts';
 
 const MAIN: Driver = {
   drive: (exports, running) => {

@@ -6,7 +6,11 @@
 export class Choices {
   #next = 0;
 
-  constructor(private readonly numbers: readonly number[]) {}
+  private readonly numbers: readonly number[];
+
+  constructor(numbers: readonly number[]) {
+    this.numbers = numbers;
+  }
 
   /** One of the alternatives 0 to n - 1. */
   below(n: number): number {

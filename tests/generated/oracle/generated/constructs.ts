@@ -1,6 +1,6 @@
-import type { Choices } from './choices.js';
-import type { Dialect } from './dialect.js';
-import { indented, OUT_OF_LOOPS, type Place } from './place.js';
+import type { Choices } from './choices.ts';
+import type { Dialect } from './dialect.ts';
+import { indented, OUT_OF_LOOPS, type Place } from './place.ts';
 
 /** The part of the program writer that constructs use. */
 export interface Writing {

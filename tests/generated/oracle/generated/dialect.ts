@@ -1,4 +1,4 @@
-import type { CallStyle, ClientId } from '../../../../src/clients/index.js';
+import type { CallStyle, ClientId } from '../../../../src/clients/index.ts';
 
 /** The JavaScript with which generated programs use one client. */
 export interface Dialect {

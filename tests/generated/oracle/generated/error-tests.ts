@@ -1,7 +1,7 @@
 import vm from 'node:vm';
-import type { ErrorVariant } from '../../../../src/clients/index.js';
-import { errorOf } from '../../../harness/oracle/fakes/error-of.js';
-import type { Dialect } from './dialect.js';
+import type { ErrorVariant } from '../../../../src/clients/index.ts';
+import { errorOf } from '../../../harness/oracle/fakes/error-of.ts';
+import type { Dialect } from './dialect.ts';
 
 type Test = (error: unknown) => boolean;
 

@@ -1,16 +1,16 @@
-import type { ErrorVariant } from '../../../../src/clients/index.js';
-import type { Call } from '../comparison/explore.js';
-import type { InputLog, Input } from '../comparison/known-runs.js';
-import { errorOf } from '../../../harness/oracle/fakes/error-of.js';
-import { reactionTo } from '../../../harness/oracle/fakes/reaction.js';
-import { LIBRARIES } from '../libraries.js';
-import type { Driver } from '../../../harness/oracle/run.js';
-import type { OperationEvent, Fault, Recorder } from '../../../harness/oracle/trace.js';
-import type { Dialect } from './dialect.js';
-import { answerOf, compiledTest } from './error-tests.js';
-import type { GeneratedProgram } from './program-text.js';
-import { promisifyIn } from './promisify.js';
-import { serviceOf } from './service.js';
+import type { ErrorVariant } from '../../../../src/clients/index.ts';
+import type { Call } from '../comparison/explore.ts';
+import type { InputLog, Input } from '../comparison/known-runs.ts';
+import { errorOf } from '../../../harness/oracle/fakes/error-of.ts';
+import { reactionTo } from '../../../harness/oracle/fakes/reaction.ts';
+import { LIBRARIES } from '../libraries.ts';
+import type { Driver } from '../../../harness/oracle/run.ts';
+import type { OperationEvent, Fault, Recorder } from '../../../harness/oracle/trace.ts';
+import type { Dialect } from './dialect.ts';
+import { answerOf, compiledTest } from './error-tests.ts';
+import type { GeneratedProgram } from './program-text.ts';
+import { promisifyIn } from './promisify.ts';
+import { serviceOf } from './service.ts';
 
 /** The arguments of a generated program. */
 export interface Choice {

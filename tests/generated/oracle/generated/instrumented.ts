@@ -1,4 +1,4 @@
-import type { GeneratedProgram } from './program-text.js';
+import type { GeneratedProgram } from './program-text.ts';
 
 /** The statement that throws the application's own error. */
 export const THROW_OWN_ERROR = `throw new Error('the application');`;

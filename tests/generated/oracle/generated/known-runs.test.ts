@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Choices } from './choices.js';
-import { DIALECTS } from './dialects/index.js';
-import { programText, type GeneratedProgram } from './program-text.js';
-import { runsOf } from './runs.js';
-import { choicesUpTo } from './search.js';
+import { Choices } from './choices.ts';
+import { DIALECTS } from './dialects/index.ts';
+import { programText, type GeneratedProgram } from './program-text.ts';
+import { runsOf } from './runs.ts';
+import { choicesUpTo } from './search.ts';
 
 async function violationsIn(program: GeneratedProgram, isMemoised: boolean): Promise<Set<string>> {
   const { shown } = await runsOf(program, { isMemoised });

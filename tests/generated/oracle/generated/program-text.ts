@@ -1,9 +1,9 @@
-import type { Choices } from './choices.js';
-import type { Dialect } from './dialect.js';
-import { CONSTRUCTS, type Writing } from './constructs.js';
-import { THROW_OWN_ERROR } from './instrumented.js';
-import { indented, OUT_OF_LOOPS, within, type Loop, type Place } from './place.js';
-import { BARE, type Surroundings } from './surroundings.js';
+import type { Choices } from './choices.ts';
+import type { Dialect } from './dialect.ts';
+import { CONSTRUCTS, type Writing } from './constructs.ts';
+import { THROW_OWN_ERROR } from './instrumented.ts';
+import { indented, OUT_OF_LOOPS, within, type Loop, type Place } from './place.ts';
+import { BARE, type Surroundings } from './surroundings.ts';
 
 /** A generated program, and the inputs that it reads. */
 export interface GeneratedProgram {
@@ -46,11 +46,15 @@ class Writer implements Writing {
   #statements = 0;
   #sent: readonly string[] = [];
 
-  constructor(
-    readonly choices: Choices,
-    readonly dialect: Dialect,
-    readonly surroundings: Surroundings,
-  ) {}
+  readonly choices: Choices;
+  readonly dialect: Dialect;
+  readonly surroundings: Surroundings;
+
+  constructor(choices: Choices, dialect: Dialect, surroundings: Surroundings) {
+    this.choices = choices;
+    this.dialect = dialect;
+    this.surroundings = surroundings;
+  }
 
   program(): GeneratedProgram {
     const place: Place = { depth: 0, value: 'order', loop: undefined, goesOn: false, inner: false };

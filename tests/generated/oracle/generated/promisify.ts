@@ -1,5 +1,5 @@
 import util from 'node:util';
-import type { Recorder } from '../../../harness/oracle/trace.js';
+import type { Recorder } from '../../../harness/oracle/trace.ts';
 
 type Fn = Parameters<typeof util.promisify>[0];
 

@@ -1,18 +1,18 @@
 /*
  * The runs of a generated program: every combination of its inputs, with every error that it can distinguish.
  */
-import { variantTable } from '../../../../src/analysis/domain/variants.js';
-import { explore, type Exploration, type Plan } from '../comparison/explore.js';
-import { byEffect, groupsOf, RAISING, type Groups } from '../comparison/groups.js';
-import { reactionTo } from '../../../harness/oracle/fakes/reaction.js';
-import { plainProgram } from '../../../harness/oracle/program.js';
-import type { ErrorVariant } from '../../../../src/clients/index.js';
-import type { Driver } from '../../../harness/oracle/run.js';
-import { InputTracker, type Choice, type ChosenCall } from './input-tracker.js';
-import { answerOf } from './error-tests.js';
-import { instrumentedText, THROW_OWN_ERROR } from './instrumented.js';
-import { FLAGS, type GeneratedProgram } from './program-text.js';
-import { serviceOf } from './service.js';
+import { variantTable } from '../../../../src/analysis/domain/variants.ts';
+import { explore, type Exploration, type Plan } from '../comparison/explore.ts';
+import { byEffect, groupsOf, RAISING, type Groups } from '../comparison/groups.ts';
+import { reactionTo } from '../../../harness/oracle/fakes/reaction.ts';
+import { plainProgram } from '../../../harness/oracle/program.ts';
+import type { ErrorVariant } from '../../../../src/clients/index.ts';
+import type { Driver } from '../../../harness/oracle/run.ts';
+import { InputTracker, type Choice, type ChosenCall } from './input-tracker.ts';
+import { answerOf } from './error-tests.ts';
+import { instrumentedText, THROW_OWN_ERROR } from './instrumented.ts';
+import { FLAGS, type GeneratedProgram } from './program-text.ts';
+import { serviceOf } from './service.ts';
 
 const knownGroups = new Map<string, Groups>();
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Analysis } from '../../../../src/analysis/result.js';
-import { analysisOfText } from '../analysis-of-text.js';
-import { Choices } from './choices.js';
-import { dialectOf } from './dialects/index.js';
-import { programText, type GeneratedProgram } from './program-text.js';
-import { check, distinctPrograms, search } from './search.js';
-import { failuresOf, summaryOf } from './tally.js';
+import type { Analysis } from '../../../../src/analysis/result.ts';
+import { analysisOfText } from '../analysis-of-text.ts';
+import { Choices } from './choices.ts';
+import { dialectOf } from './dialects/index.ts';
+import { programText, type GeneratedProgram } from './program-text.ts';
+import { check, distinctPrograms, search } from './search.ts';
+import { failuresOf, summaryOf } from './tally.ts';
 
 // `npm run prove` checks more of them.
 it.each([

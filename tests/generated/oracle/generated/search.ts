@@ -1,13 +1,13 @@
 /* Generates programs, runs each, and checks its findings against the runs. */
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
-import { analysisOfText } from '../analysis-of-text.js';
-import { describeFinding, isCheckable, recallOf, verdictOn } from '../comparison/compare.js';
-import { Choices } from './choices.js';
-import type { Dialect } from './dialect.js';
-import { programText, type GeneratedProgram } from './program-text.js';
-import { runsOf } from './runs.js';
-import { NOTHING, sum, type Tally } from './tally.js';
+import { analysisOfText } from '../analysis-of-text.ts';
+import { describeFinding, isCheckable, recallOf, verdictOn } from '../comparison/compare.ts';
+import { Choices } from './choices.ts';
+import type { Dialect } from './dialect.ts';
+import { programText, type GeneratedProgram } from './program-text.ts';
+import { runsOf } from './runs.ts';
+import { NOTHING, sum, type Tally } from './tally.ts';
 
 /** Lists of choices, each of which makes a program. */
 export const choicesUpTo = (most: number): fc.Arbitrary<number[]> =>

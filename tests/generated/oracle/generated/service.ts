@@ -1,5 +1,5 @@
-import { fingerprintOf } from '../../../harness/oracle/fingerprint.js';
-import type { Recorder } from '../../../harness/oracle/trace.js';
+import { fingerprintOf } from '../../../harness/oracle/fingerprint.ts';
+import type { Recorder } from '../../../harness/oracle/trace.ts';
 
 /** An object of the application whose methods record their calls, and can be chained. */
 export function serviceOf(name: string, recorder: Recorder): object {

@@ -1,6 +1,6 @@
 /* The application's code around generated transactions: clean-up, responses, wrappers and callers. */
-import type { Choices } from './choices.js';
-import { indented, type Place } from './place.js';
+import type { Choices } from './choices.ts';
+import { indented, type Place } from './place.ts';
 
 type Position = 'after-try' | 'after-transaction' | 'in-handler' | 'after-abort';
 

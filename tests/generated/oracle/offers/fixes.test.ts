@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.js';
-import { runsOf } from '../generated/runs.js';
-import { nameOf, newViolations } from './new-violations.js';
-import { fixedText } from './offers.js';
-import { explorable, PLAIN, retryPrograms, withExport, withoutExport } from './retries/grammar.js';
-import { servicePrograms } from './service-programs.js';
+import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.ts';
+import { runsOf } from '../generated/runs.ts';
+import { nameOf, newViolations } from './new-violations.ts';
+import { fixedText } from './offers.ts';
+import { explorable, PLAIN, retryPrograms, withExport, withoutExport } from './retries/grammar.ts';
+import { servicePrograms } from './service-programs.ts';
 
 /** How many programs of the general grammar are tried beside the retries. Few of them have an autofix. */
 const TRIED = [

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.js';
-import { dialectOf } from '../generated/dialects/index.js';
-import { ANNOUNCEMENT } from '../generated/surroundings.js';
-import { harmOf } from './harm.js';
-import { offersIn } from './offers.js';
-import { servicePrograms } from './service-programs.js';
+import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.ts';
+import { dialectOf } from '../generated/dialects/index.ts';
+import { ANNOUNCEMENT } from '../generated/surroundings.ts';
+import { harmOf } from './harm.ts';
+import { offersIn } from './offers.ts';
+import { servicePrograms } from './service-programs.ts';
 
 /** How many programs are tried, and the least number of fixes and suggestions in them. */
 const TRIED = [

@@ -3,14 +3,14 @@
  * both must make the same calls with the same arguments. With one, the changed program must still do what the
  * original did afterwards.
  */
-import type { Plan } from '../comparison/explore.js';
-import { fakes } from '../../../harness/oracle/fakes/index.js';
-import type { ChosenCall } from '../generated/input-tracker.js';
-import type { GeneratedProgram } from '../generated/program-text.js';
-import { planOf } from '../generated/runs.js';
-import { ANNOUNCEMENT } from '../generated/surroundings.js';
-import { run } from '../../../harness/oracle/run.js';
-import type { Fault, Trace } from '../../../harness/oracle/trace.js';
+import type { Plan } from '../comparison/explore.ts';
+import { fakes } from '../../../harness/oracle/fakes/index.ts';
+import type { ChosenCall } from '../generated/input-tracker.ts';
+import type { GeneratedProgram } from '../generated/program-text.ts';
+import { planOf } from '../generated/runs.ts';
+import { ANNOUNCEMENT } from '../generated/surroundings.ts';
+import { run } from '../../../harness/oracle/run.ts';
+import type { Fault, Trace } from '../../../harness/oracle/trace.ts';
 
 const applicationCalls = ({ sideEffects }: Trace): string[] =>
   sideEffects.filter(({ is }) => is === 'application').map(({ what }) => what);

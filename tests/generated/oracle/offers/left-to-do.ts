@@ -1,5 +1,5 @@
-import type { FindingKind } from '../../../../src/analysis/checks/finding-kind.js';
-import type { Invariant } from '../../../harness/oracle/invariants.js';
+import type { FindingKind } from '../../../../src/analysis/checks/finding-kind.ts';
+import type { Invariant } from '../../../harness/oracle/invariants.ts';
 
 /** What a suggestion leaves to the author. */
 interface Left {

@@ -1,7 +1,7 @@
-import type { Exploration } from '../comparison/explore.js';
-import type { GeneratedProgram } from '../generated/program-text.js';
-import { runsOf } from '../generated/runs.js';
-import type { Violation } from '../../../harness/oracle/invariants.js';
+import type { Exploration } from '../comparison/explore.ts';
+import type { GeneratedProgram } from '../generated/program-text.ts';
+import { runsOf } from '../generated/runs.ts';
+import type { Violation } from '../../../harness/oracle/invariants.ts';
 
 /** An invariant with the row of the error that breaks it. Lines do not count, since a change moves them. */
 export const nameOf = ({ invariant, error }: Violation): string =>

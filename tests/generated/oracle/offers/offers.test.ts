@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import type { Analysis } from '../../../../src/analysis/result.js';
-import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.js';
-import { analysisOfText } from '../analysis-of-text.js';
-import type { Exploration } from '../comparison/explore.js';
-import type { GeneratedProgram } from '../generated/program-text.js';
-import { runsOf } from '../generated/runs.js';
-import { INVARIANTS, type Reporters, type Violation } from '../../../harness/oracle/invariants.js';
-import { LEFT_TO_DO } from './left-to-do.js';
-import { nameOf, newViolations } from './new-violations.js';
-import { offersIn, type Offer } from './offers.js';
-import { outcomeOf } from './outcome.js';
-import { servicePrograms } from './service-programs.js';
+import type { Analysis } from '../../../../src/analysis/result.ts';
+import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.ts';
+import { analysisOfText } from '../analysis-of-text.ts';
+import type { Exploration } from '../comparison/explore.ts';
+import type { GeneratedProgram } from '../generated/program-text.ts';
+import { runsOf } from '../generated/runs.ts';
+import { INVARIANTS, type Reporters, type Violation } from '../../../harness/oracle/invariants.ts';
+import { LEFT_TO_DO } from './left-to-do.ts';
+import { nameOf, newViolations } from './new-violations.ts';
+import { offersIn, type Offer } from './offers.ts';
+import { outcomeOf } from './outcome.ts';
+import { servicePrograms } from './service-programs.ts';
 
 /** How many programs are tried, and the least number of fixes and suggestions in them. */
 const TRIED = [

@@ -1,5 +1,5 @@
 import { Linter } from 'eslint';
-import plugin from '../../../../src/index.js';
+import plugin from '../../../../src/index.ts';
 
 const linter = new Linter();
 const CONFIG: Linter.Config[] = [

@@ -1,8 +1,8 @@
 import { diffChars } from 'diff';
-import type { Analysis, Finding } from '../../../../src/analysis/result.js';
-import type { FindingKind } from '../../../../src/analysis/checks/finding-kind.js';
-import { rules } from '../../../../src/rules/index.js';
-import type { Offer } from './offers.js';
+import type { Analysis, Finding } from '../../../../src/analysis/result.ts';
+import type { FindingKind } from '../../../../src/analysis/checks/finding-kind.ts';
+import { rules } from '../../../../src/rules/index.ts';
+import type { Offer } from './offers.ts';
 
 /** What a change does to the reports of a program. */
 export interface Outcome {

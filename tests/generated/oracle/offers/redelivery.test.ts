@@ -1,14 +1,14 @@
 /* Consumers whose callback is called again when it throws. No change may make one commit its output twice. */
 import { describe, expect, it } from 'vitest';
-import type { ErrorVariant } from '../../../../src/clients/index.js';
-import { variantTable } from '../../../../src/analysis/domain/variants.js';
-import { messagesOf } from '../../../harness/lint.js';
-import { fakes } from '../../../harness/oracle/fakes/index.js';
-import { dialectOf } from '../generated/dialects/index.js';
-import { plainProgram } from '../../../harness/oracle/program.js';
-import { run } from '../../../harness/oracle/run.js';
-import type { Fault } from '../../../harness/oracle/trace.js';
-import { fixedText, offersIn } from './offers.js';
+import type { ErrorVariant } from '../../../../src/clients/index.ts';
+import { variantTable } from '../../../../src/analysis/domain/variants.ts';
+import { messagesOf } from '../../../harness/lint.ts';
+import { fakes } from '../../../harness/oracle/fakes/index.ts';
+import { dialectOf } from '../generated/dialects/index.ts';
+import { plainProgram } from '../../../harness/oracle/program.ts';
+import { run } from '../../../harness/oracle/run.ts';
+import type { Fault } from '../../../harness/oracle/trace.ts';
+import { fixedText, offersIn } from './offers.ts';
 
 type Client = 'kafkajs' | 'confluent';
 

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
-import { Choices } from '../generated/choices.js';
-import { dialectOf } from '../generated/dialects/index.js';
-import { programText, type GeneratedProgram } from '../generated/program-text.js';
-import { choicesUpTo } from '../generated/search.js';
-import { serviceSurroundings } from '../generated/surroundings.js';
+import { Choices } from '../generated/choices.ts';
+import { dialectOf } from '../generated/dialects/index.ts';
+import { programText, type GeneratedProgram } from '../generated/program-text.ts';
+import { choicesUpTo } from '../generated/search.ts';
+import { serviceSurroundings } from '../generated/surroundings.ts';
 
 /** Generated programs with clean-up, responses, wrappers and callers. */
 export async function servicePrograms(

@@ -4,9 +4,9 @@
 import path from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { read } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { read } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const README = read(path.join(import.meta.dirname, '../../../..'), 'README.md');
 const README_EXAMPLE = (/^```diff\n([^]*?)^```/m.exec(README)?.[1] ?? '').replaceAll(/^\+.*\n|^ /gm, '');

@@ -1,24 +1,24 @@
 import * as platformatic from '@platformatic/kafka';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { profileOf } from '../../../../src/clients/index.js';
-import { isVariant } from '../../../harness/clients/observed-error.js';
-import { sampleOf } from '../../../harness/thoroughness.js';
-import type { BackEnd } from '../../../harness/oracle/back-end.js';
-import { CLIENTS_IN_USE } from '../../../harness/oracle/fakes/clients-in-use.js';
-import { fakes } from '../../../harness/oracle/fakes/index.js';
-import { fakePlatformatic } from '../../../harness/oracle/fakes/platformatic.js';
+import { profileOf } from '../../../../src/clients/index.ts';
+import { isVariant } from '../../../harness/clients/observed-error.ts';
+import { sampleOf } from '../../../harness/thoroughness.ts';
+import type { BackEnd } from '../../../harness/oracle/back-end.ts';
+import { CLIENTS_IN_USE } from '../../../harness/oracle/fakes/clients-in-use.ts';
+import { fakes } from '../../../harness/oracle/fakes/index.ts';
+import { fakePlatformatic } from '../../../harness/oracle/fakes/platformatic.ts';
 import {
   recordedPlatformatic,
   type PlatformaticProducer,
-} from '../../../harness/oracle/fakes/recorded-platformatic.js';
-import { plainProgram, type Program } from '../../../harness/oracle/program.js';
-import { run, type Driver } from '../../../harness/oracle/run.js';
-import { traceText } from '../trace-text.js';
-import type { OperationEvent, Fault } from '../../../harness/oracle/trace.js';
-import { startAnsweringBroker, type AnsweringBroker, type RequestName } from './answering-broker.js';
-import { HANDLING_PROGRAMS, QUIET_PROGRAMS } from './agreement-programs.js';
-import { RefusedCalls, Setbacks, type SetbackOf } from './refused-calls.js';
-import { NO_ROW, ordealsOf, type Ordeal } from './setback.js';
+} from '../../../harness/oracle/fakes/recorded-platformatic.ts';
+import { plainProgram, type Program } from '../../../harness/oracle/program.ts';
+import { run, type Driver } from '../../../harness/oracle/run.ts';
+import { traceText } from '../trace-text.ts';
+import type { OperationEvent, Fault } from '../../../harness/oracle/trace.ts';
+import { startAnsweringBroker, type AnsweringBroker, type RequestName } from './answering-broker.ts';
+import { HANDLING_PROGRAMS, QUIET_PROGRAMS } from './agreement-programs.ts';
+import { RefusedCalls, Setbacks, type SetbackOf } from './refused-calls.ts';
+import { NO_ROW, ordealsOf, type Ordeal } from './setback.ts';
 
 const profile = profileOf('platformatic');
 const use = CLIENTS_IN_USE.find(({ client }) => client === 'platformatic');

@@ -1,9 +1,9 @@
 import * as platformatic from '@platformatic/kafka';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { profileOf } from '../../../../src/clients/index.js';
-import { rowsOf } from '../../../harness/clients/observed-error.js';
-import { startAnsweringBroker, type AnsweringBroker } from './answering-broker.js';
-import { ordealsOf, type Ordeal } from './setback.js';
+import { profileOf } from '../../../../src/clients/index.ts';
+import { rowsOf } from '../../../harness/clients/observed-error.ts';
+import { startAnsweringBroker, type AnsweringBroker } from './answering-broker.ts';
+import { ordealsOf, type Ordeal } from './setback.ts';
 
 const profile = profileOf('platformatic');
 const { behaviour } = profile;

@@ -1,10 +1,10 @@
-import { profileOf, type CallStyle, type ClientId } from '../../../../src/clients/index.js';
-import { isVariant } from '../../../harness/clients/observed-error.js';
-import type { RunContext } from '../../../harness/oracle/back-end.js';
-import { ProducerCalls } from '../../../harness/oracle/fakes/producer-calls.js';
-import type { OperationEvent, Fault } from '../../../harness/oracle/trace.js';
-import type { AnsweringBroker } from './answering-broker.js';
-import type { Setback } from './setback.js';
+import { profileOf, type CallStyle, type ClientId } from '../../../../src/clients/index.ts';
+import { isVariant } from '../../../harness/clients/observed-error.ts';
+import type { RunContext } from '../../../harness/oracle/back-end.ts';
+import { ProducerCalls } from '../../../harness/oracle/fakes/producer-calls.ts';
+import type { OperationEvent, Fault } from '../../../harness/oracle/trace.ts';
+import type { AnsweringBroker } from './answering-broker.ts';
+import type { Setback } from './setback.ts';
 
 /** How the cluster brings a fault of a call about. */
 export type SetbackOf = (fault: Fault, event: OperationEvent) => Setback;
@@ -26,11 +26,15 @@ export class Setbacks<Cluster extends Refusing = Refusing> {
   readonly #calls = new Map<string, number>();
   #armed: { readonly setback: Setback; readonly fault: Fault; readonly event: OperationEvent } | undefined;
 
-  constructor(
-    readonly context: RunContext,
-    readonly cluster: Cluster,
-    readonly setbackOf: SetbackOf,
-  ) {}
+  readonly context: RunContext;
+  readonly cluster: Cluster;
+  readonly setbackOf: SetbackOf;
+
+  constructor(context: RunContext, cluster: Cluster, setbackOf: SetbackOf) {
+    this.context = context;
+    this.cluster = cluster;
+    this.setbackOf = setbackOf;
+  }
 
   /** Has the cluster refuse what the call asks of it, if the call is to fail. */
   arm(event: OperationEvent): void {
@@ -68,14 +72,14 @@ export class Setbacks<Cluster extends Refusing = Refusing> {
 
 /** The calls to a real producer, with a cluster that refuses what a fault says. */
 export class RefusedCalls extends ProducerCalls {
-  constructor(
-    context: RunContext,
-    client: ClientId,
-    readonly setbacks: Setbacks,
-    /** Do its sends end when the records are queued? */
-    readonly isQueueing: boolean,
-  ) {
+  readonly setbacks: Setbacks;
+  /** Do its sends end when the records are queued? */
+  readonly isQueueing: boolean;
+
+  constructor(context: RunContext, client: ClientId, setbacks: Setbacks, isQueueing: boolean) {
     super(context, client);
+    this.setbacks = setbacks;
+    this.isQueueing = isQueueing;
   }
 
   override during<T>(event: OperationEvent, act: () => T): T {

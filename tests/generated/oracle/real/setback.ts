@@ -1,6 +1,6 @@
-import type { ErrorVariant } from '../../../../src/clients/index.js';
-import { isRowId, rowOf, rowsRaisedBy, type Operation, type RowId } from '../../../../src/taxonomy/index.js';
-import { CONNECTION_LOST, type RequestName } from './answering-broker.js';
+import type { ErrorVariant } from '../../../../src/clients/index.ts';
+import { isRowId, rowOf, rowsRaisedBy, type Operation, type RowId } from '../../../../src/taxonomy/index.ts';
+import { CONNECTION_LOST, type RequestName } from './answering-broker.ts';
 
 /** How the stub broker causes an error: the request that it refuses, and the code that it answers. */
 export interface Setback {

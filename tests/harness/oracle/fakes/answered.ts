@@ -1,6 +1,6 @@
-import type { RunContext } from '../back-end.js';
-import type { OperationEvent, OperationStart, Fault } from '../trace.js';
-import { errorOf } from './error-of.js';
+import type { RunContext } from '../back-end.ts';
+import type { OperationEvent, OperationStart, Fault } from '../trace.ts';
+import { errorOf } from './error-of.ts';
 
 /** How long an answer takes, in milliseconds of the virtual clock. */
 const ANSWER = 1;

@@ -1,4 +1,4 @@
-import type { ClientId } from '../../../../src/clients/index.js';
+import type { ClientId } from '../../../../src/clients/index.ts';
 
 /**
  * How a program uses a client: the text that it begins with gives it `make`, which makes a producer with

@@ -1,4 +1,4 @@
-import type { ConsumedRecord, RunContext } from '../back-end.js';
+import type { ConsumedRecord, RunContext } from '../back-end.ts';
 
 interface RunSettings {
   readonly eachMessage?: (payload: object) => Promise<void>;

@@ -1,9 +1,9 @@
-import type { RunContext } from '../back-end.js';
-import { confluentConsumer } from './confluent-consumer.js';
-import { REAL } from './error-of.js';
-import { LibrdkafkaCalls } from './librdkafka-calls.js';
-import { callbackApi } from './rdkafka.js';
-import { recordedConfluent, type ConfluentProducer } from './recorded-confluent.js';
+import type { RunContext } from '../back-end.ts';
+import { confluentConsumer } from './confluent-consumer.ts';
+import { REAL } from './error-of.ts';
+import { LibrdkafkaCalls } from './librdkafka-calls.ts';
+import { callbackApi } from './rdkafka.ts';
+import { recordedConfluent, type ConfluentProducer } from './recorded-confluent.ts';
 
 /*
  * The KafkaJS API of @confluentinc/kafka-javascript 1.10.1: the package's own JavaScript around a native part

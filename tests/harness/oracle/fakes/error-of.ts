@@ -1,8 +1,8 @@
 import { AssertionError } from 'node:assert';
 import { createRequire } from 'node:module';
 import * as platformatic from '@platformatic/kafka';
-import type { ClientId, ErrorLayer, ErrorVariant } from '../../../../src/clients/index.js';
-import { loadWithoutBinding } from '../../clients/librdkafka-binding.js';
+import type { ClientId, ErrorLayer, ErrorVariant } from '../../../../src/clients/index.ts';
+import { loadWithoutBinding } from '../../clients/librdkafka-binding.ts';
 
 const require = createRequire(import.meta.url);
 

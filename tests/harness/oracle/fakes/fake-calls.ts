@@ -1,7 +1,7 @@
-import type { RunContext } from '../back-end.js';
-import type { OperationEvent, Fault } from '../trace.js';
-import { errorOf } from './error-of.js';
-import { ProducerCalls } from './producer-calls.js';
+import type { RunContext } from '../back-end.ts';
+import type { OperationEvent, Fault } from '../trace.ts';
+import { errorOf } from './error-of.ts';
+import { ProducerCalls } from './producer-calls.ts';
 
 /** A call of a program's, while a fake is at it. */
 export class Call {
@@ -11,10 +11,13 @@ export class Call {
   /** The program gets the error as the package makes it, which the profile does not have. */
   isAsItIs = false;
 
-  constructor(
-    readonly event: OperationEvent,
-    readonly context: RunContext,
-  ) {}
+  readonly event: OperationEvent;
+  readonly context: RunContext;
+
+  constructor(event: OperationEvent, context: RunContext) {
+    this.event = event;
+    this.context = context;
+  }
 
   /** Has a broker answer: the error that it answers with, the same however many requests the call takes. */
   ask(): Fault | undefined {

@@ -1,11 +1,11 @@
-import { onceByKey } from '../../../../src/support/memoize.js';
-import type { BackEnd } from '../back-end.js';
-import { endStorages } from '../storage.js';
-import { fakeConfluent } from './confluent.js';
-import { fakeKafkajs } from './kafkajs.js';
-import { fakeNestjs } from './nestjs.js';
-import { fakePlatformatic } from './platformatic.js';
-import { fakeNodeRdkafka } from './rdkafka.js';
+import { onceByKey } from '../../../../src/support/memoize.ts';
+import type { BackEnd } from '../back-end.ts';
+import { endStorages } from '../storage.ts';
+import { fakeConfluent } from './confluent.ts';
+import { fakeKafkajs } from './kafkajs.ts';
+import { fakeNestjs } from './nestjs.ts';
+import { fakePlatformatic } from './platformatic.ts';
+import { fakeNodeRdkafka } from './rdkafka.ts';
 
 /** The clients that have a fake, by module. */
 const FAKES = {

@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events';
-import type { RunContext } from '../back-end.js';
-import { fingerprintOf, fingerprintsOf } from '../fingerprint.js';
-import { promised } from './answered.js';
-import { REAL } from './error-of.js';
+import type { RunContext } from '../back-end.ts';
+import { fingerprintOf, fingerprintsOf } from '../fingerprint.ts';
+import { promised } from './answered.ts';
+import { REAL } from './error-of.ts';
 
 /* kafkajs 2.2.4: src/producer/index.js, src/producer/eosManager/index.js and transactionStateMachine.js. */
 

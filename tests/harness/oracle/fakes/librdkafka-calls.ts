@@ -1,20 +1,19 @@
-import type { ClientId } from '../../../../src/clients/index.js';
-import { withProducerPart } from '../../clients/librdkafka-binding.js';
-import type { RunContext } from '../back-end.js';
-import type { OperationEvent } from '../trace.js';
-import { FakeCalls } from './fake-calls.js';
-import { LibrdkafkaProducer, type RdkafkaPackage } from './librdkafka.js';
+import type { ClientId } from '../../../../src/clients/index.ts';
+import { withProducerPart } from '../../clients/librdkafka-binding.ts';
+import type { RunContext } from '../back-end.ts';
+import type { OperationEvent } from '../trace.ts';
+import { FakeCalls } from './fake-calls.ts';
+import { LibrdkafkaProducer, type RdkafkaPackage } from './librdkafka.ts';
 
 /** The calls to a producer of a package around librdkafka, whose native part is a fake. */
 export class LibrdkafkaCalls extends FakeCalls {
   #native: LibrdkafkaProducer | undefined;
 
-  constructor(
-    context: RunContext,
-    client: ClientId,
-    readonly owner: RdkafkaPackage,
-  ) {
+  readonly owner: RdkafkaPackage;
+
+  constructor(context: RunContext, client: ClientId, owner: RdkafkaPackage) {
     super(context, client);
+    this.owner = owner;
   }
 
   /** Has the package make a producer. */

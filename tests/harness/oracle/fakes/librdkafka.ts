@@ -1,10 +1,10 @@
-import { LIBRDKAFKA_CODES, type LibrdkafkaConstant } from '../../../../src/clients/codes/librdkafka.js';
-import type { ErrorVariant } from '../../../../src/clients/index.js';
-import { handlingOf } from '../../../../src/clients/librdkafka-handling.js';
-import { librdkafkaVariants } from '../../../../src/clients/rdkafka.js';
-import { isRowId, type Operation } from '../../../../src/taxonomy/index.js';
-import type { RunContext } from '../back-end.js';
-import type { Call } from './fake-calls.js';
+import { LIBRDKAFKA_CODES, type LibrdkafkaConstant } from '../../../../src/clients/codes/librdkafka.ts';
+import type { ErrorVariant } from '../../../../src/clients/index.ts';
+import { handlingOf } from '../../../../src/clients/librdkafka-handling.ts';
+import { librdkafkaVariants } from '../../../../src/clients/rdkafka.ts';
+import { isRowId, type Operation } from '../../../../src/taxonomy/index.ts';
+import type { RunContext } from '../back-end.ts';
+import type { Call } from './fake-calls.ts';
 
 /*
  * The native part of a producer. Sources: librdkafka 2.15.0, src/rdkafka_txnmgr.c, src/rdkafka_msg.c;
@@ -172,11 +172,15 @@ export class LibrdkafkaProducer {
   #connecting: Call | undefined;
   #offset = 0;
 
-  constructor(
-    readonly context: RunContext,
-    readonly owner: RdkafkaPackage,
-    readonly settings: Readonly<Record<string, unknown>>,
-  ) {}
+  readonly context: RunContext;
+  readonly owner: RdkafkaPackage;
+  readonly settings: Readonly<Record<string, unknown>>;
+
+  constructor(context: RunContext, owner: RdkafkaPackage, settings: Readonly<Record<string, unknown>>) {
+    this.context = context;
+    this.owner = owner;
+    this.settings = settings;
+  }
 
   configureCallbacks(_isOn: boolean, callbacks: Callbacks): void {
     this.#callbacks = callbacks;

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
-import type { RunContext } from '../back-end.js';
-import { fakeKafkajs } from './kafkajs.js';
+import type { RunContext } from '../back-end.ts';
+import { fakeKafkajs } from './kafkajs.ts';
 
 /*
  * NestJS: @nestjs/microservices 12.1.1 with its own ClientKafka (client/client-kafka.js), which makes its

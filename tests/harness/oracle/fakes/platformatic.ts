@@ -1,11 +1,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import * as platformatic from '@platformatic/kafka';
-import type { ConsumedRecord, RunContext } from '../back-end.js';
-import { RunStorage } from '../storage.js';
-import type { OperationEvent } from '../trace.js';
-import { errorOf } from './error-of.js';
-import { FakeCalls, type Call } from './fake-calls.js';
-import { recordedPlatformatic, type PlatformaticProducer } from './recorded-platformatic.js';
+import type { ConsumedRecord, RunContext } from '../back-end.ts';
+import { RunStorage } from '../storage.ts';
+import type { OperationEvent } from '../trace.ts';
+import { errorOf } from './error-of.ts';
+import { FakeCalls, type Call } from './fake-calls.ts';
+import { recordedPlatformatic, type PlatformaticProducer } from './recorded-platformatic.ts';
 
 /*
  * @platformatic/kafka 1.35.0: the package's own producer and transaction, without connections. What it asks

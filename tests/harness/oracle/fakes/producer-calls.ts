@@ -1,7 +1,7 @@
-import { profileOf, type CallStyle, type ClientId } from '../../../../src/clients/index.js';
-import { isVariant } from '../../clients/observed-error.js';
-import type { RunContext } from '../back-end.js';
-import type { OperationEvent, OperationStart, Fault } from '../trace.js';
+import { profileOf, type CallStyle, type ClientId } from '../../../../src/clients/index.ts';
+import { isVariant } from '../../clients/observed-error.ts';
+import type { RunContext } from '../back-end.ts';
+import type { OperationEvent, OperationStart, Fault } from '../trace.ts';
 
 const STYLES: readonly CallStyle[] = ['callback', 'sync'];
 
@@ -32,10 +32,12 @@ export class ProducerCalls {
   /** What is done now belongs to the transaction that was begun last. */
   #transaction: number | undefined;
 
-  constructor(
-    readonly context: RunContext,
-    readonly client: ClientId,
-  ) {
+  readonly context: RunContext;
+  readonly client: ClientId;
+
+  constructor(context: RunContext, client: ClientId) {
+    this.context = context;
+    this.client = client;
     this.producer = context.recorder.newProducer(client);
   }
 

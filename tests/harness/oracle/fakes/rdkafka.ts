@@ -1,9 +1,9 @@
 import { EventEmitter } from 'node:events';
-import type { ConsumedRecord, RunContext } from '../back-end.js';
-import { REAL } from './error-of.js';
-import { LibrdkafkaCalls } from './librdkafka-calls.js';
-import type { RdkafkaPackage } from './librdkafka.js';
-import { recordRdkafka, type Callback, type RdkafkaProducer } from './recorded-rdkafka.js';
+import type { ConsumedRecord, RunContext } from '../back-end.ts';
+import { REAL } from './error-of.ts';
+import { LibrdkafkaCalls } from './librdkafka-calls.ts';
+import type { RdkafkaPackage } from './librdkafka.ts';
+import { recordRdkafka, type Callback, type RdkafkaProducer } from './recorded-rdkafka.ts';
 
 /*
  * The callback API of node-rdkafka 3.6.1 and of Confluent's package 1.10.1: the packages' own JavaScript
@@ -21,8 +21,11 @@ class Consumer extends EventEmitter {
   #isConnected = false;
   readonly #waiting: ConsumedRecord[];
 
-  constructor(readonly context: RunContext) {
+  readonly context: RunContext;
+
+  constructor(context: RunContext) {
     super();
+    this.context = context;
     this.#waiting = [...context.consumed];
   }
 

@@ -1,6 +1,6 @@
-import type { ClientId, ErrorVariant } from '../../../../src/clients/index.js';
-import type { Operation } from '../../../../src/taxonomy/index.js';
-import { errorsAfter } from './librdkafka.js';
+import type { ClientId, ErrorVariant } from '../../../../src/clients/index.ts';
+import type { Operation } from '../../../../src/taxonomy/index.ts';
+import { errorsAfter } from './librdkafka.ts';
 
 /** What a client does by itself on an error, beside handing it over: runs with the same one go on alike. */
 interface Reaction {

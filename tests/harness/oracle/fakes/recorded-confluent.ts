@@ -1,5 +1,5 @@
-import { fingerprintOf, fingerprintsOf } from '../fingerprint.js';
-import type { ProducerCalls } from './producer-calls.js';
+import { fingerprintOf, fingerprintsOf } from '../fingerprint.ts';
+import type { ProducerCalls } from './producer-calls.ts';
 
 /** A producer of the KafkaJS API of @confluentinc/kafka-javascript: lib/kafkajs/_producer.js. */
 export interface ConfluentProducer {

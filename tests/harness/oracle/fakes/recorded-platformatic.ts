@@ -1,6 +1,6 @@
-import { fingerprintOf, fingerprintsOf } from '../fingerprint.js';
-import type { OperationEvent, OperationStart } from '../trace.js';
-import type { Place, ProducerCalls } from './producer-calls.js';
+import { fingerprintOf, fingerprintsOf } from '../fingerprint.ts';
+import type { OperationEvent, OperationStart } from '../trace.ts';
+import type { Place, ProducerCalls } from './producer-calls.ts';
 
 type Callback = (error?: Error | null, value?: unknown) => void;
 type Method = (...args: unknown[]) => unknown;

@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events';
-import { fingerprintOf, fingerprintsOf } from '../fingerprint.js';
-import { Stopped, type OperationStart } from '../trace.js';
-import type { ProducerCalls } from './producer-calls.js';
+import { fingerprintOf, fingerprintsOf } from '../fingerprint.ts';
+import { Stopped, type OperationStart } from '../trace.ts';
+import type { ProducerCalls } from './producer-calls.ts';
 
 export type Callback = (error?: Error | null, ...values: unknown[]) => void;
 type Method = (...args: unknown[]) => unknown;

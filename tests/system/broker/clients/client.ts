@@ -1,5 +1,5 @@
-import type { ClientId } from '../../../../src/clients/index.js';
-import type { Application } from '../harness/scenario.js';
+import type { ClientId } from '../../../../src/clients/index.ts';
+import type { Application } from '../harness/scenario.ts';
 
 /** Short enough to wait for, and far longer than a request takes on loopback. */
 export const REQUEST_TIMEOUT_MS = 5000;

@@ -1,8 +1,8 @@
 import type { KafkaJS } from '@confluentinc/kafka-javascript';
-import type { Application } from '../harness/scenario.js';
-import type { TestClient } from './client.js';
-import { constructing, instrument } from './instrument.js';
-import { CONSUMER_SETTINGS, producerSettings } from './rdkafka.js';
+import type { Application } from '../harness/scenario.ts';
+import type { TestClient } from './client.ts';
+import { constructing, instrument } from './instrument.ts';
+import { CONSUMER_SETTINGS, producerSettings } from './rdkafka.ts';
 
 type Api = typeof KafkaJS;
 

@@ -3,11 +3,11 @@ import path from 'node:path';
 import type { KafkaJS } from '@confluentinc/kafka-javascript';
 import * as platformatic1 from '@platformatic/kafka';
 import type * as Rdkafka from 'node-rdkafka';
-import type { TestClient } from './client.js';
-import { confluentClient } from './confluent.js';
-import { kafkajsClient } from './kafkajs.js';
-import { platformaticClient } from './platformatic.js';
-import { rdkafkaClient } from './rdkafka.js';
+import type { TestClient } from './client.ts';
+import { confluentClient } from './confluent.ts';
+import { kafkajsClient } from './kafkajs.ts';
+import { platformaticClient } from './platformatic.ts';
+import { rdkafkaClient } from './rdkafka.ts';
 
 /** The folder of scripts/testing/install-broker-clients.ts. */
 const EXTRA_FOLDER = path.join(

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import type { Application } from '../harness/scenario.js';
-import { instrument } from './instrument.js';
+import type { Application } from '../harness/scenario.ts';
+import { instrument } from './instrument.ts';
 
 it('stops before the commit of each transaction, but not before a resumed commit', async () => {
   const reach = vi.fn();

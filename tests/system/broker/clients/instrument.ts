@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Operation } from '../../../../src/taxonomy/index.js';
-import type { Application } from '../harness/scenario.js';
+import type { Operation } from '../../../../src/taxonomy/index.ts';
+import type { Application } from '../harness/scenario.ts';
 
 type Method = (...args: unknown[]) => unknown;
 

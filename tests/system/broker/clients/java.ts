@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Operation } from '../../../../src/taxonomy/index.js';
-import type { Input, Position } from '../../../harness/java-recipes.js';
-import { kafkaClassPath } from '../harness/kafka-jars.js';
-import type { Application } from '../harness/scenario.js';
+import type { Operation } from '../../../../src/taxonomy/index.ts';
+import type { Input, Position } from '../../../harness/java-recipes.ts';
+import { kafkaClassPath } from '../harness/kafka-jars.ts';
+import type { Application } from '../harness/scenario.ts';
 
 export interface JavaOptions {
   /** Settings of the producer, such as `max.block.ms=4000`. */

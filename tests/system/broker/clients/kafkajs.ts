@@ -1,7 +1,7 @@
 import kafkajs from 'kafkajs';
-import type { Application } from '../harness/scenario.js';
-import { REQUEST_TIMEOUT_MS, type TestClient } from './client.js';
-import { constructing, instrument } from './instrument.js';
+import type { Application } from '../harness/scenario.ts';
+import { REQUEST_TIMEOUT_MS, type TestClient } from './client.ts';
+import { constructing, instrument } from './instrument.ts';
 
 function createKafka(application: Application, config: kafkajs.KafkaConfig): kafkajs.Kafka {
   const { scenario } = application;

@@ -1,8 +1,8 @@
 import { promisify } from 'node:util';
 import type * as Platformatic from '@platformatic/kafka';
-import type { Application } from '../harness/scenario.js';
-import { REQUEST_TIMEOUT_MS, type TestClient } from './client.js';
-import { constructing, instrument } from './instrument.js';
+import type { Application } from '../harness/scenario.ts';
+import { REQUEST_TIMEOUT_MS, type TestClient } from './client.ts';
+import { constructing, instrument } from './instrument.ts';
 
 type Package = typeof Platformatic;
 type Transaction = NonNullable<Platformatic.Producer['transaction']>;

@@ -6,10 +6,10 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { Cluster } from './cluster.js';
-import { kafkaClassPath } from './kafka-jars.js';
-import { HOST } from './proxy.js';
-import { eventually } from '../../../harness/wait.js';
+import { Cluster } from './cluster.ts';
+import { kafkaClassPath } from './kafka-jars.ts';
+import { HOST } from './proxy.ts';
+import { eventually } from '../../../harness/wait.ts';
 
 /** One Apache Kafka node on loopback. */
 export interface Broker {

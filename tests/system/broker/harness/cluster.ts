@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { Connection, describeTransactionsV0 } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
-import { HOST } from './proxy.js';
-import { eventually, signal, waitUntil } from '../../../harness/wait.js';
+import { HOST } from './proxy.ts';
+import { eventually, signal, waitUntil } from '../../../harness/wait.ts';
 
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ConfigResourceTypes, ResourcePatternTypes } =
   kafkajs;
@@ -23,7 +23,10 @@ export class Cluster {
   private readonly kafka: kafkajs.Kafka;
   private readonly writer: kafkajs.Producer;
 
-  constructor(readonly port: number) {
+  readonly port: number;
+
+  constructor(port: number) {
+    this.port = port;
     this.kafka = new kafkajs.Kafka({
       brokers: [`${HOST}:${port}`],
       logLevel: kafkajs.logLevel.NOTHING,

@@ -1,12 +1,12 @@
 // Runs a service through one fault, and says what harm came of it. The service owns its producer: nothing
 // here replaces it, except that a service which exits is restarted.
 
-import type { TestClient } from '../clients/client.js';
-import { inject, type Fault } from './faults.js';
-import { isPipeline, loadProgram, type Program } from './program.js';
-import { Scenario, type Application } from './scenario.js';
-import { waitUntil } from '../../../harness/wait.js';
-import { Supervisor } from './workloads.js';
+import type { TestClient } from '../clients/client.ts';
+import { inject, type Fault } from './faults.ts';
+import { isPipeline, loadProgram, type Program } from './program.ts';
+import { Scenario, type Application } from './scenario.ts';
+import { waitUntil } from '../../../harness/wait.ts';
+import { Supervisor } from './workloads.ts';
 
 /**
  * `loses`: an acknowledged or consumed record is not delivered. `stuck`: nothing is delivered any more after

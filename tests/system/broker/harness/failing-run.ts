@@ -1,10 +1,10 @@
-import type { Operation } from '../../../../src/taxonomy/index.js';
-import type { TestClient } from '../clients/client.js';
-import { inject, type Fault } from './faults.js';
-import type { Program } from './program.js';
-import { startPublisher } from './publisher.js';
-import { Scenario, type Call, type ScenarioOptions } from './scenario.js';
-import { waitUntil } from '../../../harness/wait.js';
+import type { Operation } from '../../../../src/taxonomy/index.ts';
+import type { TestClient } from '../clients/client.ts';
+import { inject, type Fault } from './faults.ts';
+import type { Program } from './program.ts';
+import { startPublisher } from './publisher.ts';
+import { Scenario, type Call, type ScenarioOptions } from './scenario.ts';
+import { waitUntil } from '../../../harness/wait.ts';
 
 /** After this many failures of one operation, a program counts as looping. */
 const LOOP = 25;

@@ -1,6 +1,6 @@
-import type { Api } from './proxy.js';
-import { MAX_RECORD_BYTES, type Scenario, type ScenarioOptions } from './scenario.js';
-import { signal, waitUntil } from '../../../harness/wait.js';
+import type { Api } from './proxy.ts';
+import { MAX_RECORD_BYTES, type Scenario, type ScenarioOptions } from './scenario.ts';
+import { signal, waitUntil } from '../../../harness/wait.ts';
 
 /** Ends a fault. */
 type Repair = () => Promise<void>;

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import pg from 'pg';
-import { freePort } from './broker.js';
-import { HOST } from './proxy.js';
-import { eventually } from '../../../harness/wait.js';
+import { freePort } from './broker.ts';
+import { HOST } from './proxy.ts';
+import { eventually } from '../../../harness/wait.ts';
 
 export interface Postgres {
   readonly url: string;

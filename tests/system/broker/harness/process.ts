@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLIENT_PACKAGES } from '../clients/index.js';
-import { withScenarioNames } from './program.js';
-import type { Application } from './scenario.js';
-import { waitUntil } from '../../../harness/wait.js';
+import { CLIENT_PACKAGES } from '../clients/index.ts';
+import { withScenarioNames } from './program.ts';
+import type { Application } from './scenario.ts';
+import { waitUntil } from '../../../harness/wait.ts';
 
 export interface Process {
   readonly closed: Promise<unknown>;

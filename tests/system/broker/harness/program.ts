@@ -5,10 +5,10 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import ts from 'typescript';
-import { blocksUnder, brokerExamplesOf, documentOf } from '../../../harness/manual/rule-documents.js';
-import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../../../harness/runner/runners.js';
-import type { TestClient } from '../clients/client.js';
-import type { Application } from './scenario.js';
+import { blocksUnder, brokerExamplesOf, documentOf } from '../../../harness/manual/rule-documents.ts';
+import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../../../harness/runner/runners.ts';
+import type { TestClient } from '../clients/client.ts';
+import type { Application } from './scenario.ts';
 
 export interface Program {
   readonly language: string;

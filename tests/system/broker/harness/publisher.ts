@@ -2,9 +2,9 @@
 // name.
 
 import type kafkajs from 'kafkajs';
-import type { TestClient, TestProducer } from '../clients/client.js';
-import { loadProgram, type Program } from './program.js';
-import type { Application } from './scenario.js';
+import type { TestClient, TestProducer } from '../clients/client.ts';
+import { loadProgram, type Program } from './program.ts';
+import type { Application } from './scenario.ts';
 
 type Entry = (...args: unknown[]) => unknown;
 

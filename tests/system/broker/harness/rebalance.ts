@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import type { TestClient } from '../clients/client.js';
-import type { Program } from './program.js';
-import { Scenario, type Breakpoint } from './scenario.js';
-import { waitUntil } from '../../../harness/wait.js';
-import { runUntilCommitted, Supervisor } from './workloads.js';
+import type { TestClient } from '../clients/client.ts';
+import type { Program } from './program.ts';
+import { Scenario, type Breakpoint } from './scenario.ts';
+import { waitUntil } from '../../../harness/wait.ts';
+import { runUntilCommitted, Supervisor } from './workloads.ts';
 
 /**
  * Every input is delivered once when a second instance joins while the first stalls at the breakpoint, and

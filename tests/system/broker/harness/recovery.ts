@@ -1,11 +1,11 @@
 // Runs one transaction into a fault with a bare client, and finds the mildest step that gets the next record
 // delivered.
 
-import type { Operation } from '../../../../src/taxonomy/index.js';
-import type { TestClient, TestProducer, TestTransaction } from '../clients/client.js';
-import { inject, type Fault } from './faults.js';
-import type { Scenario } from './scenario.js';
-import { eventually } from '../../../harness/wait.js';
+import type { Operation } from '../../../../src/taxonomy/index.ts';
+import type { TestClient, TestProducer, TestTransaction } from '../clients/client.ts';
+import { inject, type Fault } from './faults.ts';
+import type { Scenario } from './scenario.ts';
+import { eventually } from '../../../harness/wait.ts';
 
 type Step = 'commit again' | 'abort' | 'next transaction' | 'second next transaction';
 

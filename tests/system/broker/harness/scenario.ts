@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
-import type { Operation } from '../../../../src/taxonomy/index.js';
-import { Cluster } from './cluster.js';
-import { startProxy, type Api, type Interceptor } from './proxy.js';
-import { signal } from '../../../harness/wait.js';
+import type { Operation } from '../../../../src/taxonomy/index.ts';
+import { Cluster } from './cluster.ts';
+import { startProxy, type Api, type Interceptor } from './proxy.ts';
+import { signal } from '../../../harness/wait.ts';
 
 /** A finished call of a transactional operation. */
 export interface Call {
@@ -62,11 +62,14 @@ export class Application {
   /** How often it has sent offsets. */
   offsetsSent = 0;
 
+  readonly scenario: Scenario;
+  readonly instance: string;
+
   /** @param instance - The name of the service's instance, which stays the same when it is restarted. */
-  constructor(
-    readonly scenario: Scenario,
-    readonly instance: string,
-  ) {}
+  constructor(scenario: Scenario, instance: string) {
+    this.scenario = scenario;
+    this.instance = instance;
+  }
 
   /** Registers how to close a client that the application has created. */
   onExit(close: () => Promise<unknown>): void {
@@ -100,10 +103,13 @@ export class Scenario {
   private readonly breakpoints = new Map<Breakpoint, () => Promise<void>>();
   private failure = signal();
 
+  readonly cluster: Cluster;
+
   private constructor(
-    readonly cluster: Cluster,
+    cluster: Cluster,
     { output = 'orders', transactionTimeoutMs = 120_000 }: ScenarioOptions,
   ) {
+    this.cluster = cluster;
     this.outputTopic = this.name(output);
     this.transactionTimeoutMs = transactionTimeoutMs;
   }

@@ -1,13 +1,13 @@
 // What "correct" means for a program on the broker: the two workloads, each run through one fault.
 
 import { expect } from 'vitest';
-import { RUNNER_SPECIFIER } from '../../../harness/runner/runners.js';
-import type { TestClient } from '../clients/client.js';
-import { inject, type Fault, type Injection } from './faults.js';
-import { loadProgram, type Program } from './program.js';
-import { startPublisher } from './publisher.js';
-import { Scenario, type Application } from './scenario.js';
-import { waitUntil } from '../../../harness/wait.js';
+import { RUNNER_SPECIFIER } from '../../../harness/runner/runners.ts';
+import type { TestClient } from '../clients/client.ts';
+import { inject, type Fault, type Injection } from './faults.ts';
+import { loadProgram, type Program } from './program.ts';
+import { startPublisher } from './publisher.ts';
+import { Scenario, type Application } from './scenario.ts';
+import { waitUntil } from '../../../harness/wait.ts';
 
 /** What a runner says of a failure. */
 interface RunnerError {
@@ -76,12 +76,17 @@ export async function expectPublisherSurvives(
 export class Supervisor {
   private running: Application | undefined;
 
-  constructor(
-    private readonly scenario: Scenario,
-    private readonly client: TestClient,
-    private readonly program: Program,
-    private readonly instance?: string,
-  ) {}
+  private readonly scenario: Scenario;
+  private readonly client: TestClient;
+  private readonly program: Program;
+  private readonly instance: string | undefined;
+
+  constructor(scenario: Scenario, client: TestClient, program: Program, instance?: string) {
+    this.scenario = scenario;
+    this.client = client;
+    this.program = program;
+    this.instance = instance;
+  }
 
   /** Starts the program unless it is running. A fault ends before a restart. */
   async keepRunning(injection?: Injection): Promise<void> {

@@ -4,9 +4,9 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { runnerSource } from '../../../../scripts/build/runner-source.js';
-import plugin from '../../../../src/index.js';
-import { TestProject } from '../../../harness/linted-project.js';
+import { runnerSource } from '../../../../scripts/build/runner-source.ts';
+import plugin from '../../../../src/index.ts';
+import { TestProject } from '../../../harness/linted-project.ts';
 
 const CHECKS = new URL('../../../../src/analysis/checks/', import.meta.url);
 

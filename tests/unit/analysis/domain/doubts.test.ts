@@ -7,9 +7,9 @@ import {
   subsumes,
   withDoubt,
   type Doubt,
-} from '../../../../src/analysis/domain/doubts.js';
-import type { Site } from '../../../../src/analysis/domain/sites.js';
-import { newSite } from './new-site.js';
+} from '../../../../src/analysis/domain/doubts.ts';
+import type { Site } from '../../../../src/analysis/domain/sites.ts';
+import { newSite } from './new-site.ts';
 
 const [a, b] = [newSite(), newSite()];
 const branch = (site: Site, side: boolean, outer?: Doubt): Doubt =>

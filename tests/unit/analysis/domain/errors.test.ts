@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { DoubtReason, withDoubt } from '../../../../src/analysis/domain/doubts.js';
+import { DoubtReason, withDoubt } from '../../../../src/analysis/domain/doubts.ts';
 import {
   joinErrors,
   newError,
@@ -8,9 +8,9 @@ import {
   type ErrorRecord,
   type ErrorOrigin,
   type Reaction,
-} from '../../../../src/analysis/domain/errors.js';
-import { Values } from '../../../../src/analysis/domain/values.js';
-import { newSite } from './new-site.js';
+} from '../../../../src/analysis/domain/errors.ts';
+import { Values } from '../../../../src/analysis/domain/values.ts';
+import { newSite } from './new-site.ts';
 
 const [site, test] = [newSite(), newSite()];
 const yes = withDoubt(undefined, test, DoubtReason.ErrorTest, true);

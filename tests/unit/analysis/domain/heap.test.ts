@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { cell, heapObject, withField } from '../../../../src/analysis/domain/heap.js';
+import { cell, heapObject, withField } from '../../../../src/analysis/domain/heap.ts';
 import {
   collectGarbage,
   structuralValueOf,
   reachable,
   sharedAddresses,
-} from '../../../../src/analysis/domain/reachability.js';
-import { State } from '../../../../src/analysis/domain/state.js';
-import { Values, type Value } from '../../../../src/analysis/domain/values.js';
-import { newSite } from './new-site.js';
+} from '../../../../src/analysis/domain/reachability.ts';
+import { State } from '../../../../src/analysis/domain/state.ts';
+import { Values, type Value } from '../../../../src/analysis/domain/values.ts';
+import { newSite } from './new-site.ts';
 
 const values = new Values();
 const [a, b, c] = [values.ref(newSite()), values.ref(newSite()), values.ref(newSite())];

@@ -1,14 +1,14 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { analyse } from '../../../../src/analysis/index.js';
-import { newError, APPLICATION_ERROR, type ErrorRecord } from '../../../../src/analysis/domain/errors.js';
-import { assertValidState } from '../../../../src/analysis/domain/invariants.js';
-import { newSession, type Session } from '../../../../src/analysis/domain/sessions.js';
-import { State } from '../../../../src/analysis/domain/state.js';
-import { Values } from '../../../../src/analysis/domain/values.js';
-import { variantTable } from '../../../../src/analysis/domain/variants.js';
-import { KAFKA_MODULE } from '../../../harness/linted-project.js';
-import { sourceOf } from '../../../harness/source-of.js';
-import { newSite } from './new-site.js';
+import { analyse } from '../../../../src/analysis/index.ts';
+import { newError, APPLICATION_ERROR, type ErrorRecord } from '../../../../src/analysis/domain/errors.ts';
+import { assertValidState } from '../../../../src/analysis/domain/invariants.ts';
+import { newSession, type Session } from '../../../../src/analysis/domain/sessions.ts';
+import { State } from '../../../../src/analysis/domain/state.ts';
+import { Values } from '../../../../src/analysis/domain/values.ts';
+import { variantTable } from '../../../../src/analysis/domain/variants.ts';
+import { KAFKA_MODULE } from '../../../harness/linted-project.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
+import { newSite } from './new-site.ts';
 
 const site = newSite();
 const values = new Values();

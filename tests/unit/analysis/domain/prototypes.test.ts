@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { KAFKAJS } from '../../../harness/twins.js';
-import { rulesIn } from '../../../harness/lint.js';
+import { KAFKAJS } from '../../../harness/twins.ts';
+import { rulesIn } from '../../../harness/lint.ts';
 
 /** Each makes a class `Service` whose base is, for the analysis, that class itself. */
 const MIXINS = {

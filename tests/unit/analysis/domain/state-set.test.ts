@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { DoubtReason, withDoubt } from '../../../../src/analysis/domain/doubts.js';
-import { APPLICATION_ERROR } from '../../../../src/analysis/domain/errors.js';
-import { heapObject } from '../../../../src/analysis/domain/heap.js';
-import { StateSet } from '../../../../src/analysis/domain/state-set.js';
-import { newSession, type Session } from '../../../../src/analysis/domain/sessions.js';
-import { State } from '../../../../src/analysis/domain/state.js';
-import { Values, type Value } from '../../../../src/analysis/domain/values.js';
-import { newSite } from './new-site.js';
+import { DoubtReason, withDoubt } from '../../../../src/analysis/domain/doubts.ts';
+import { APPLICATION_ERROR } from '../../../../src/analysis/domain/errors.ts';
+import { heapObject } from '../../../../src/analysis/domain/heap.ts';
+import { StateSet } from '../../../../src/analysis/domain/state-set.ts';
+import { newSession, type Session } from '../../../../src/analysis/domain/sessions.ts';
+import { State } from '../../../../src/analysis/domain/state.ts';
+import { Values, type Value } from '../../../../src/analysis/domain/values.ts';
+import { newSite } from './new-site.ts';
 
 const values = new Values();
 const site = newSite();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { fieldNameOf, Values, type Value } from '../../../../src/analysis/domain/values.js';
-import { analyse } from '../../../../src/analysis/index.js';
-import { sourceOf } from '../../../harness/source-of.js';
+import { fieldNameOf, Values, type Value } from '../../../../src/analysis/domain/values.ts';
+import { analyse } from '../../../../src/analysis/index.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
 
 const LENGTHS = Array.from({ length: 31 }, (_, length) => length);
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../harness/lint.js';
-import { ATOMICALLY, KAFKA_MODULE } from '../../../harness/linted-project.js';
-import { PROMISIFIED_RDKAFKA } from '../../../harness/programs/librdkafka.js';
-import { projectRulesIn } from '../../../harness/reports.js';
+import { lint } from '../../../harness/lint.ts';
+import { ATOMICALLY, KAFKA_MODULE } from '../../../harness/linted-project.ts';
+import { PROMISIFIED_RDKAFKA } from '../../../harness/programs/librdkafka.ts';
+import { projectRulesIn } from '../../../harness/reports.ts';
 
 const SWALLOWED = 'require-application-recoverable-path';
 

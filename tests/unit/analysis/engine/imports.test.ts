@@ -7,8 +7,8 @@ import {
   KAFKA_MODULE,
   NEW_PRODUCER,
   TestProject,
-} from '../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../harness/twins.js';
+} from '../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../harness/twins.ts';
 
 /** The reports of a program with a declaration in its own file, and in an imported one. */
 function reportsWith(

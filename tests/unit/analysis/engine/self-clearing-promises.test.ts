@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
-import { SERVICE_PRELUDE } from '../../../harness/programs/kafkajs.js';
-import { HERE, itTellsApart, transaction, twins } from '../../../harness/twins.js';
+import { SERVICE_PRELUDE } from '../../../harness/programs/kafkajs.ts';
+import { HERE, itTellsApart, transaction, twins } from '../../../harness/twins.ts';
 
 describe('a shared restart', () => {
   const restarting = (body: string) => (inHandler: string) => `${SERVICE_PRELUDE}

@@ -3,7 +3,7 @@
  * location unknown.
  */
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../harness/lint.js';
+import { rulesIn } from '../../../harness/lint.ts';
 
 describe.each([
   ['a variable', 'let producer;', 'producer'],

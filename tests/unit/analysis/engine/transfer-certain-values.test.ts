@@ -6,10 +6,10 @@
 import { runInThisContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { analysisOf } from '../../../../src/analysis/index.js';
-import { sourceOf } from '../../../harness/source-of.js';
-import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.js';
-import { KAFKAJS } from '../../../harness/twins.js';
+import { analysisOf } from '../../../../src/analysis/index.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
+import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.ts';
+import { KAFKAJS } from '../../../harness/twins.ts';
 
 const SEED = 1050;
 const RUNS = IS_EXHAUSTIVE ? 20_000 : 100;

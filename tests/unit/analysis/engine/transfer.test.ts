@@ -1,7 +1,7 @@
 /* Ordinary JavaScript whose values decide a report. transfer-certain-values.test.ts generates more. */
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../../harness/lint.js';
-import { ABORT, KAFKAJS, transaction } from '../../../harness/twins.js';
+import { rulesIn } from '../../../harness/lint.ts';
+import { ABORT, KAFKAJS, transaction } from '../../../harness/twins.ts';
 
 const reported = (code: string): string[] => rulesIn(`${KAFKAJS}\n${code}`, 'program.js');
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../../harness/lint.js';
-import { KAFKAJS, transaction } from '../../../harness/twins.js';
+import { lint } from '../../../harness/lint.ts';
+import { KAFKAJS, transaction } from '../../../harness/twins.ts';
 
 const PARALLEL = "await Promise.all(values.map((value) => tx.send({ topic: 't', messages: [{ value }] })));";
 

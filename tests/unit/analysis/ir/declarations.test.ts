@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { reportCount } from '../../../harness/reports.js';
+import { reportCount } from '../../../harness/reports.ts';
 
 const CONFLUENT = "import { KafkaJS } from '@confluentinc/kafka-javascript';";
 

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Builder } from '../../../../src/analysis/ir/builder.js';
-import type { Block, IrFunction, IrModule } from '../../../../src/analysis/ir/instructions.js';
-import { assertValidModule } from '../../../../src/analysis/ir/invariants.js';
-import { lowerModule } from '../../../../src/analysis/ir/lower.js';
-import { sourceOf } from '../../../harness/source-of.js';
+import { Builder } from '../../../../src/analysis/ir/builder.ts';
+import type { Block, IrFunction, IrModule } from '../../../../src/analysis/ir/instructions.ts';
+import { assertValidModule } from '../../../../src/analysis/ir/invariants.ts';
+import { lowerModule } from '../../../../src/analysis/ir/lower.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
 
 const TEXT = `let outer;
 function f(tx) { while (outer) try { tx.send(); } catch (error) { outer = error; } }`;

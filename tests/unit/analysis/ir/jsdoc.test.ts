@@ -1,7 +1,7 @@
 /* A JSDoc type traces a parameter, however its function is declared. */
 import { expect, it } from 'vitest';
-import { checked } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 /** A send with spread arguments is no evidence of a client, so only the comment identifies it. */
 const BODY = `{

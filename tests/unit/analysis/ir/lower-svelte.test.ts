@@ -2,8 +2,8 @@ import * as typescript from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import * as svelte from 'svelte-eslint-parser';
 import { expect, it } from 'vitest';
-import plugin from '../../../../src/index.js';
-import { KAFKA_MODULE, mistake, TestProject } from '../../../harness/linted-project.js';
+import plugin from '../../../../src/index.ts';
+import { KAFKA_MODULE, mistake, TestProject } from '../../../harness/linted-project.ts';
 
 const HEAD = "import { producer } from './kafka.js';";
 const MARKUP = '\n<button onclick={place}>Order</button>\n';

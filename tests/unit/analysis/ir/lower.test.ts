@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { IrModule } from '../../../../src/analysis/ir/instructions.js';
-import { lowerModule } from '../../../../src/analysis/ir/lower.js';
-import { printFunction, printModule } from '../../../../src/analysis/ir/print.js';
-import { sourceOf } from '../../../harness/source-of.js';
+import type { IrModule } from '../../../../src/analysis/ir/instructions.ts';
+import { lowerModule } from '../../../../src/analysis/ir/lower.ts';
+import { printFunction, printModule } from '../../../../src/analysis/ir/print.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
 
 const lowered = (text: string): IrModule =>
   lowerModule({ file: 'text.ts', text, ast: sourceOf(text, 'text.ts').ast });

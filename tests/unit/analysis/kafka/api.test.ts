@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { HERE, itTellsApart, transaction, twins } from '../../../harness/twins.js';
+import { HERE, itTellsApart, transaction, twins } from '../../../harness/twins.ts';
 
 describe("NestJS's ClientKafka", () => {
   const service =

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lint, rulesIn } from '../../../harness/lint.js';
+import { lint, rulesIn } from '../../../harness/lint.ts';
 
 const CREATIONS = {
   confluent: `import { KafkaJS } from '@confluentinc/kafka-javascript';

@@ -1,7 +1,7 @@
 // What the rules should report, given the client behaviour that tests/system/broker shows.
 
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../harness/lint.js';
+import { lint } from '../../../harness/lint.ts';
 
 /** Asserts that exactly the lines marked `// report: <rule>` are reported. */
 function expectReports(code: string): void {

@@ -1,6 +1,6 @@
 /* Error classes often restore their prototype, for targets before ES2015. */
 import { describe } from 'vitest';
-import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../harness/twins.js';
+import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../harness/twins.ts';
 
 const retrying = (prototype: string) => (finalMessage: string) => `${KAFKAJS}
 class ServiceError extends Error {

@@ -3,9 +3,9 @@
  * as unchecked.
  */
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
-import { ATOMICALLY, KAFKA_MODULE, MANIFEST, NEW_PRODUCER } from '../../../harness/linted-project.js';
+import { checked } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
+import { ATOMICALLY, KAFKA_MODULE, MANIFEST, NEW_PRODUCER } from '../../../harness/linted-project.ts';
 
 async function results(files: Record<string, string>): Promise<string[]> {
   const { reports, notes, errors } = await checked(

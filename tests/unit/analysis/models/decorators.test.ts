@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { projectRulesIn } from '../../../harness/reports.js';
+import { projectRulesIn } from '../../../harness/reports.ts';
 
 describe.each([
   ['legacy', '(target, key, descriptor) => { const method = descriptor.value; descriptor.value = WRAPPER; }'],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../harness/twins.js';
-import { MANIFEST, TestProject } from '../../../harness/linted-project.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../harness/twins.ts';
+import { MANIFEST, TestProject } from '../../../harness/linted-project.ts';
 
 const SERVICE = `${KAFKAJS}
 import express from 'express';

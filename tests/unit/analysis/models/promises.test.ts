@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { confluentJob } from '../../../harness/programs/librdkafka.js';
-import { numberedMessagesOf } from '../../../harness/reports.js';
+import { confluentJob } from '../../../harness/programs/librdkafka.ts';
+import { numberedMessagesOf } from '../../../harness/reports.ts';
 
 describe('after `Promise.allSettled`', () => {
   const settling = (retry: string): string =>

@@ -1,6 +1,6 @@
 /* An operation that loses `Promise.race` against a timer is still pending. */
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../harness/lint.js';
+import { lint, messagesOf } from '../../../harness/lint.ts';
 
 const RESEND = 'no-transactional-send-retry';
 const FLOATING = 'no-floating-transaction-call';

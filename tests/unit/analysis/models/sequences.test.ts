@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../../../harness/lint.js';
-import { EXITING_PUBLISHER, itReports } from '../../../harness/programs/publishing.js';
-import { messageTextsOf } from '../../../harness/reports.js';
+import { messagesOf } from '../../../harness/lint.ts';
+import { EXITING_PUBLISHER, itReports } from '../../../harness/programs/publishing.ts';
+import { messageTextsOf } from '../../../harness/reports.ts';
 
 const OVERLAP = 'no-concurrent-transactions';
 const PARALLEL = 'no-parallel-sends';

@@ -1,6 +1,6 @@
 /* What a model does not understand is unknown, and gives no report. */
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../../harness/linted-project.js';
+import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../../harness/linted-project.ts';
 
 interface Declaration {
   readonly setUp: string;

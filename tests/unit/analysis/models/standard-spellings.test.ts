@@ -1,9 +1,9 @@
 // A built-in gets the verdict of the plain code that does the same.
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../harness/lint.js';
-import { KAFKA_MODULE, TestProject } from '../../../harness/linted-project.js';
-import { EXITING_PUBLISHER, itReports } from '../../../harness/programs/publishing.js';
-import { KAFKAJS, transaction } from '../../../harness/twins.js';
+import { rulesIn } from '../../../harness/lint.ts';
+import { KAFKA_MODULE, TestProject } from '../../../harness/linted-project.ts';
+import { EXITING_PUBLISHER, itReports } from '../../../harness/programs/publishing.ts';
+import { KAFKAJS, transaction } from '../../../harness/twins.ts';
 
 const SWALLOWED = 'require-application-recoverable-path';
 const RESEND = 'no-transactional-send-retry';

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../harness/twins.js';
+import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../harness/twins.ts';
 
 const SHARED = `${KAFKAJS} const producer = make(); await producer.connect();`;
 const SEND = "tx.send({ topic: 't', messages })";

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { SHARED_PRODUCER } from '../../../harness/programs/kafkajs.js';
-import { strictRulesIn } from '../../../harness/reports.js';
-import { transaction } from '../../../harness/twins.js';
+import { SHARED_PRODUCER } from '../../../harness/programs/kafkajs.ts';
+import { strictRulesIn } from '../../../harness/reports.ts';
+import { transaction } from '../../../harness/twins.ts';
 
 const KEPT = 'no-unrecovered-producer';
 

@@ -1,6 +1,6 @@
 /* Short programs on which a guess from names is known to go wrong. Each asserts today's output. */
 import { expect, it } from 'vitest';
-import { javaTransaction, mainRulesIn, RESEND, SWALLOWED } from '../../../harness/main-rules.js';
+import { javaTransaction, mainRulesIn, RESEND, SWALLOWED } from '../../../harness/main-rules.ts';
 
 const RETRYING = javaTransaction(
   'if (e instanceof TimeoutException) await producer.send(record); else throw e;',

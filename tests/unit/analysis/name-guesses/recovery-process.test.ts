@@ -1,9 +1,9 @@
 /* A name counts as a recovery only if it says that the process, the application or the producer ends. */
 import { expect, it } from 'vitest';
-import { SWALLOWED } from '../../../harness/main-rules.js';
-import { transaction } from '../../../harness/twins.js';
-import { checked, KAFKAJS } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { SWALLOWED } from '../../../harness/main-rules.ts';
+import { transaction } from '../../../harness/twins.ts';
+import { checked, KAFKAJS } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 /** Unless `setUp` declares it, the callee comes from a package. */
 async function verdictOn(callee: string, setUp?: string): Promise<string[]> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { looksLikeProducerRecovery } from '../../../../src/analysis/name-guesses/recovery.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../harness/twins.js';
+import { looksLikeProducerRecovery } from '../../../../src/analysis/name-guesses/recovery.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../harness/twins.ts';
 
 describe('an unknown method of the producer or of its holder', () => {
   it.each([

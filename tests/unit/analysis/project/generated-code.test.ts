@@ -3,10 +3,10 @@ import { Linter } from 'eslint';
 import { Rolldown } from 'tsdown';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../src/index.js';
-import { checked, FIXABLE, FLOATING, KAFKAJS, placesIn, read, RULE } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import plugin from '../../../../src/index.ts';
+import { checked, FIXABLE, FLOATING, KAFKAJS, placesIn, read, RULE } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const compiled = (options: ts.CompilerOptions = {}) =>
   ts.transpileModule(FIXABLE, {

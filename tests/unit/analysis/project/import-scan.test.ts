@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { importsIn } from '../../../../src/analysis/project/import-scan.js';
+import { importsIn } from '../../../../src/analysis/project/import-scan.ts';
 
 const importsOf = (...lines: string[]) =>
   importsIn(`/**\n${lines.map((line) => ` * ${line}\n`).join('')} */\nrequire('./last');`).imports.slice(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mayHaveErrorHandler } from '../../../../src/analysis/project/scan.js';
+import { mayHaveErrorHandler } from '../../../../src/analysis/project/scan.ts';
 
 it.each([
   ["queue.on('global:failed', stop)", true],

@@ -1,10 +1,10 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { MAX_INDEXED_FILES } from '../../../../src/analysis/coverage-limits.js';
-import { sourcesOfPackage } from '../../../../src/analysis/project/package-sources.js';
-import { hasClientDependency } from '../../../../src/analysis/project/resolution/packages.js';
-import { checked, placesIn } from '../../../harness/checked.js';
-import { TestProject } from '../../../harness/linted-project.js';
+import { MAX_INDEXED_FILES } from '../../../../src/analysis/coverage-limits.ts';
+import { sourcesOfPackage } from '../../../../src/analysis/project/package-sources.ts';
+import { hasClientDependency } from '../../../../src/analysis/project/resolution/packages.ts';
+import { checked, placesIn } from '../../../harness/checked.ts';
+import { TestProject } from '../../../harness/linted-project.ts';
 
 const MANIFEST = JSON.stringify({ dependencies: { express: '^5.0.0', '@shop/bus': '^1.0.0' } });
 

@@ -10,7 +10,7 @@ import {
   mistake,
   TestProject,
   type Files,
-} from '../../../harness/linted-project.js';
+} from '../../../harness/linted-project.ts';
 
 const from = (specifier: string): string => `import { producer } from '${specifier}';`;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runnerCommentIn } from '../../../../src/analysis/project/runner-comment.js';
-import { RUNNER_CLIENTS, runnerSource } from '../../../harness/runner/runners.js';
+import { runnerCommentIn } from '../../../../src/analysis/project/runner-comment.ts';
+import { RUNNER_CLIENTS, runnerSource } from '../../../harness/runner/runners.ts';
 
 const comment = (version: string): string => `// Runs Kafka transactions with kafkajs, one at a time.
 // Printed by \`kafka-transactions runner\`${version}. It is yours to keep and to change.

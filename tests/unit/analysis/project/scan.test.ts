@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withoutCommentLines } from '../../../../src/analysis/project/scan.js';
+import { withoutCommentLines } from '../../../../src/analysis/project/scan.ts';
 
 describe('the code of a text', () => {
   it.each([

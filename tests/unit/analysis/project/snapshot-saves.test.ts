@@ -1,9 +1,9 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { afterEach, expect, it, vi } from 'vitest';
-import { perSnapshot, refresh } from '../../../../src/analysis/project/snapshot.js';
-import { readSource } from '../../../../src/analysis/project/file-system.js';
-import { TestProject } from '../../../harness/linted-project.js';
+import { perSnapshot, refresh } from '../../../../src/analysis/project/snapshot.ts';
+import { readSource } from '../../../../src/analysis/project/file-system.ts';
+import { TestProject } from '../../../harness/linted-project.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

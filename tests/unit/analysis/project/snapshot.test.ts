@@ -4,9 +4,9 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ESLint } from 'eslint';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import plugin from '../../../../src/index.js';
-import { noteLint, observed, refresh } from '../../../../src/analysis/project/snapshot.js';
-import { invoked } from '../../../harness/invoked.js';
+import plugin from '../../../../src/index.ts';
+import { noteLint, observed, refresh } from '../../../../src/analysis/project/snapshot.ts';
+import { invoked } from '../../../harness/invoked.ts';
 import {
   ATOMICALLY,
   caller,
@@ -15,7 +15,7 @@ import {
   MANIFEST,
   TestProject,
   type Files,
-} from '../../../harness/linted-project.js';
+} from '../../../harness/linted-project.ts';
 
 const json = JSON.stringify;
 const HELPER = `import { producer } from '../kafka.js'; export ${ATOMICALLY}`;

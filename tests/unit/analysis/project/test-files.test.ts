@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { javaTransaction, mainRulesIn, SWALLOWED } from '../../../harness/main-rules.js';
+import { javaTransaction, mainRulesIn, SWALLOWED } from '../../../harness/main-rules.ts';
 
 const MISTAKE = javaTransaction('console.error(e);');
 

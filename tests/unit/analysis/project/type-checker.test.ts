@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { labelledPrograms } from '../../../harness/labelled-programs.js';
-import { sampleOf } from '../../../harness/thoroughness.js';
+import { labelledPrograms } from '../../../harness/labelled-programs.ts';
+import { sampleOf } from '../../../harness/thoroughness.ts';
 import {
   expectedIn,
   fixturesIn,
@@ -11,7 +11,7 @@ import {
   typedFixtures,
   typesAskedIn,
   type TypedReport,
-} from '../../../harness/typed-lint.js';
+} from '../../../harness/typed-lint.ts';
 
 const origins = readdirSync(typedFixtures, { withFileTypes: true })
   .filter((entry) => entry.isDirectory() && entry.name !== 'support')

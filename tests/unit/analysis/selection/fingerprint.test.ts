@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../src/index.js';
-import { blocksUnder } from '../../../harness/manual/rule-documents.js';
-import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST, TestProject } from '../../../harness/linted-project.js';
+import plugin from '../../../../src/index.ts';
+import { blocksUnder } from '../../../harness/manual/rule-documents.ts';
+import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST, TestProject } from '../../../harness/linted-project.ts';
 
 const HELPER = `import { producer } from './kafka.js'; export ${ATOMICALLY}`;
 const FILES = {

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { parseForESLint } from '@typescript-eslint/parser';
-import { analyseSource } from '../../../../src/analysis/analyse.js';
-import { analysisOf, examinedFileOf, skipReasonOf } from '../../../../src/analysis/index.js';
-import type { Analysis } from '../../../../src/analysis/result.js';
-import { importersOf } from '../../../../src/analysis/project/package-index.js';
-import type { Parser } from '../../../../src/analysis/project/parse.js';
-import { projectRootOf } from '../../../../src/analysis/project/resolution/project-root.js';
-import type { SkipReason } from '../../../../src/analysis/selection/plan.js';
-import { reachesKafka } from '../../../../src/analysis/selection/transaction-files.js';
-import { NO_SETTINGS } from '../../../../src/settings.js';
-import { reachableFrom } from '../../../../src/support/work-list.js';
-import { sourceOf } from '../../../harness/source-of.js';
+import { analyseSource } from '../../../../src/analysis/analyse.ts';
+import { analysisOf, examinedFileOf, skipReasonOf } from '../../../../src/analysis/index.ts';
+import type { Analysis } from '../../../../src/analysis/result.ts';
+import { importersOf } from '../../../../src/analysis/project/package-index.ts';
+import type { Parser } from '../../../../src/analysis/project/parse.ts';
+import { projectRootOf } from '../../../../src/analysis/project/resolution/project-root.ts';
+import type { SkipReason } from '../../../../src/analysis/selection/plan.ts';
+import { reachesKafka } from '../../../../src/analysis/selection/transaction-files.ts';
+import { NO_SETTINGS } from '../../../../src/settings.ts';
+import { reachableFrom } from '../../../../src/support/work-list.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
 
 const parser = { parseForESLint } as Parser;
 

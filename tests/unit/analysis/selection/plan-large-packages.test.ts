@@ -1,13 +1,13 @@
 /* A large package costs little beyond its transactions and their callers. Work is counted, not timed. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Wiring } from '../../../../src/analysis/engine/entry-points/wiring.js';
-import { analysisOf, skipReasonOf } from '../../../../src/analysis/index.js';
-import { asOneRun } from '../../../../src/analysis/project/snapshot.js';
-import { checked } from '../../../harness/checked.js';
-import { sourceOf } from '../../../harness/source-of.js';
-import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../harness/twins.js';
+import { Wiring } from '../../../../src/analysis/engine/entry-points/wiring.ts';
+import { analysisOf, skipReasonOf } from '../../../../src/analysis/index.ts';
+import { asOneRun } from '../../../../src/analysis/project/snapshot.ts';
+import { checked } from '../../../harness/checked.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
+import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../harness/twins.ts';
 
 type Files = Record<string, string>;
 

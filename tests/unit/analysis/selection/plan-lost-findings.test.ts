@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { expect, it } from 'vitest';
-import { asOneRun } from '../../../../src/analysis/project/snapshot.js';
-import { labelledPrograms } from '../../../harness/labelled-programs.js';
-import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../../../harness/linted-project.js';
-import { lostFindings } from './lost-findings.js';
+import { asOneRun } from '../../../../src/analysis/project/snapshot.ts';
+import { labelledPrograms } from '../../../harness/labelled-programs.ts';
+import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../../../harness/linted-project.ts';
+import { lostFindings } from './lost-findings.ts';
 
 function lostIn(cwd: string): Promise<string[]> {
   const names = globSync('**/*.{js,mjs,cjs,ts,mts,cts}', { cwd, ignore: ['**/node_modules'] });

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import { SKIP_REASONS } from '../../../../src/analysis/selection/plan.js';
-import { runnerSource } from '../../../harness/runner/runners.js';
-import { skipReasonOf } from '../../../../src/analysis/index.js';
-import type { KafkaTransactionsSettings } from '../../../../src/settings.js';
+import { SKIP_REASONS } from '../../../../src/analysis/selection/plan.ts';
+import { runnerSource } from '../../../harness/runner/runners.ts';
+import { skipReasonOf } from '../../../../src/analysis/index.ts';
+import type { KafkaTransactionsSettings } from '../../../../src/settings.ts';
 import {
   ATOMICALLY,
   caller,
@@ -13,8 +13,8 @@ import {
   mistake,
   MISTAKE,
   TestProject,
-} from '../../../harness/linted-project.js';
-import { transaction } from '../../../harness/twins.js';
+} from '../../../harness/linted-project.ts';
+import { transaction } from '../../../harness/twins.ts';
 
 const WRONG = mistake(KAFKA_MODULE);
 

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Wiring } from '../../../../src/analysis/engine/entry-points/wiring.js';
-import { analysisOf, skipReasonOf } from '../../../../src/analysis/index.js';
-import { checked } from '../../../harness/checked.js';
-import { sourceOf } from '../../../harness/source-of.js';
-import { NEW_PRODUCER, TestProject, type Files } from '../../../harness/linted-project.js';
-import { transaction } from '../../../harness/twins.js';
+import { Wiring } from '../../../../src/analysis/engine/entry-points/wiring.ts';
+import { analysisOf, skipReasonOf } from '../../../../src/analysis/index.ts';
+import { checked } from '../../../harness/checked.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
+import { NEW_PRODUCER, TestProject, type Files } from '../../../harness/linted-project.ts';
+import { transaction } from '../../../harness/twins.ts';
 
 const PUBLISHER = `import { Kafka } from 'kafkajs';
   export async function publish(messages) {

@@ -1,16 +1,16 @@
 /* Files that send, and begin no transaction themselves. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { skipReasonOf } from '../../../../src/analysis/index.js';
+import { skipReasonOf } from '../../../../src/analysis/index.ts';
 import {
   ATOMICALLY,
   KAFKA_MODULE,
   MANIFEST,
   TestProject,
   type Files,
-} from '../../../harness/linted-project.js';
-import { sourceOf } from '../../../harness/source-of.js';
-import { lostFindings } from './lost-findings.js';
+} from '../../../harness/linted-project.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
+import { lostFindings } from './lost-findings.ts';
 
 const RETRY = ['no-transactional-send-retry'];
 const HEAD = `import type { Transaction } from 'kafkajs'; ${KAFKA_MODULE.replace('export ', '')}`;

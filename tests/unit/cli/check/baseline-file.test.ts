@@ -3,9 +3,9 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { lock } from 'proper-lockfile';
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT, FLOATING, placesIn, read, RULE } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, CORRECT, FLOATING, placesIn, read, RULE } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const FILE = 'eslint-suppressions.json';
 const ONE = { [`kafka-transactions/${RULE}`]: { count: 1 } };

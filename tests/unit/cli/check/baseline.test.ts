@@ -1,8 +1,8 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT, FLOATING, placesIn, read, RULE } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, CORRECT, FLOATING, placesIn, read, RULE } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const FILE = 'eslint-suppressions.json';
 const allowing = (count: number): object => ({ [`kafka-transactions/${RULE}`]: { count } });

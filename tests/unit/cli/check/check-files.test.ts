@@ -1,9 +1,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { run } from '../../../../src/cli/run.js';
-import { KAFKA_MODULE, TestProject } from '../../../harness/linted-project.js';
-import { transaction } from '../../../harness/twins.js';
+import { run } from '../../../../src/cli/run.ts';
+import { KAFKA_MODULE, TestProject } from '../../../harness/linted-project.ts';
+import { transaction } from '../../../harness/twins.ts';
 
 const ROUTES = 30;
 /** A file's summary takes a fraction of this, and its analysis a multiple. */

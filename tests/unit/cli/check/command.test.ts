@@ -4,7 +4,7 @@ import path from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../src/index.js';
+import plugin from '../../../../src/index.ts';
 import {
   checked,
   CORRECT,
@@ -16,10 +16,10 @@ import {
   placesIn,
   read,
   RULE,
-} from '../../../harness/checked.js';
-import { invoked, plain } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
-import { STRICT_ON_MISTAKES } from '../../../harness/presets.js';
+} from '../../../harness/checked.ts';
+import { invoked, plain } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
+import { STRICT_ON_MISTAKES } from '../../../harness/presets.ts';
 
 describe('kafka-transactions check', () => {
   it('shows each report with its source line, and ends with what it covered', async () => {

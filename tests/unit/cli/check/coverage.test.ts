@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT, KAFKAJS } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, CORRECT, KAFKAJS } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const MANIFEST = { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' };
 const CALLER = "import { publish } from './publish.js';\nexport const place = (order) => publish(order);";

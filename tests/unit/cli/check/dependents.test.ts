@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST } from '../../../harness/linted-project.js';
-import { checked, DEAD_RESEND, FLOATING, SENT_ONCE } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST } from '../../../harness/linted-project.ts';
+import { checked, DEAD_RESEND, FLOATING, SENT_ONCE } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const FILES = {
   'package.json': JSON.stringify(MANIFEST),

@@ -6,7 +6,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { presets } from '../../../../src/presets.js';
+import { presets } from '../../../../src/presets.ts';
 import {
   checked,
   CORRECT,
@@ -19,9 +19,9 @@ import {
   placesIn,
   read,
   RULE,
-} from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+} from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const root = path.join(import.meta.dirname, '../../../..');
 const FILE = 'eslint-suppressions.json';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { checked, read } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, read } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const HEAD = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({});

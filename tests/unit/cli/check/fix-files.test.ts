@@ -11,9 +11,9 @@ import {
   FIXED,
   read,
   SENT_ONCE,
-} from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+} from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 describe('check --fix', () => {
   it('keeps the mode of a file, and a link to it', async () => {

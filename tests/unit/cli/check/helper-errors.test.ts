@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checked, KAFKAJS } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, KAFKAJS } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const FILES = {
   'a.js': `${KAFKAJS}import { timed } from './timed.js';

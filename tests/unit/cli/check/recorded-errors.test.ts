@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, CORRECT } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const PLUGIN = path.join(import.meta.dirname, '../../../../dist/index.cjs');
 const ESLINT = path.join(import.meta.dirname, '../../../../node_modules/eslint/bin/eslint.js');

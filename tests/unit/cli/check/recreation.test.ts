@@ -1,8 +1,8 @@
 /* The terminal says each thing once, and its parts agree. */
 import { describe, expect, it } from 'vitest';
-import { checked, FLOATING, KAFKAJS } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, FLOATING, KAFKAJS } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const TRANSACTION = `const tx = await producer.transaction();
   try { await tx.commit(); } catch (error) { await tx.abort(); console.error(error); }`;

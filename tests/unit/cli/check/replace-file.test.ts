@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { FIXABLE } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { FIXABLE } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const CLI = path.join(import.meta.dirname, '../../../../dist/kafka-transactions.js');
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT, FLOATING, KAFKAJS } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, CORRECT, FLOATING, KAFKAJS } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const FILES = {
   'package.json': '{ "dependencies": { "kafkajs": "2" } }',

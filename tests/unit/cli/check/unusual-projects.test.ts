@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { checked, FLOATING, placesIn, RULE } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
-import { KAFKAJS, transaction } from '../../../harness/twins.js';
+import { checked, FLOATING, placesIn, RULE } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
+import { KAFKAJS, transaction } from '../../../harness/twins.ts';
 
 it('checks a file with a source phase import', async () => {
   const root = project({ 'a.js': `import source codec from './codec.wasm'; ${FLOATING}` });

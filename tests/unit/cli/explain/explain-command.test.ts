@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { invoked, type Invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { invoked, type Invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const PRODUCER = `const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });`;
 

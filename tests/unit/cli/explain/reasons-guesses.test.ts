@@ -1,8 +1,8 @@
 /* `explain` names the guess or the test that has kept a rule silent. */
 import { expect, it } from 'vitest';
-import { javaTransaction } from '../../../harness/main-rules.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { javaTransaction } from '../../../harness/main-rules.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 /** The number of errors grows with the taxonomy, so it is left out. */
 const linesOf = async (text: string): Promise<string[]> =>

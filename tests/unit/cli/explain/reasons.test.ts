@@ -1,9 +1,9 @@
 /* `explain` names the line that causes a silence: without the code on that line, there is a report. */
 import { expect, it } from 'vitest';
-import { consumerProgram } from '../../../harness/consumer-program.js';
-import { KAFKAJS, transaction } from '../../../harness/twins.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { consumerProgram } from '../../../harness/consumer-program.ts';
+import { KAFKAJS, transaction } from '../../../harness/twins.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const HEAD = `${KAFKAJS}
 import { EventEmitter } from 'node:events';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mapOf } from '../../../harness/map/map-of.js';
+import { mapOf } from '../../../harness/map/map-of.ts';
 
 const BODY = '{ const tx = await producer.transaction(); await tx.commit(); }';
 

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { mapsText } from '../../../../src/cli/map/terminal.js';
-import { expectConsistent } from '../../../harness/map/consistency.js';
-import { lintedAndMapped } from '../../../harness/map/map-of.js';
+import { mapsText } from '../../../../src/cli/map/terminal.ts';
+import { expectConsistent } from '../../../harness/map/consistency.ts';
+import { lintedAndMapped } from '../../../harness/map/map-of.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { mapJson } from './map-json.js';
-import { project } from '../../../harness/temporary-project.js';
+import { mapJson } from './map-json.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 // With Confluent's client the producer is usable after an abortable error.
 const program = (afterAbort: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lintedAndMapped, mapOf } from '../../../harness/map/map-of.js';
+import { lintedAndMapped, mapOf } from '../../../harness/map/map-of.ts';
 
 /** The verdict on an abortable error of `send`, for a handler inside the given loop. */
 function verdictOf(

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { KAFKA_MODULE } from '../../../harness/linted-project.js';
-import { mapJson } from './map-json.js';
-import { project } from '../../../harness/temporary-project.js';
+import { KAFKA_MODULE } from '../../../harness/linted-project.ts';
+import { mapJson } from './map-json.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 it.each([
   ['hands-on', 'export const run = (done) => producer.transaction().catch((error) => done(error));'],

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Ajv2020 } from 'ajv8/dist/2020.js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { invoked, plain } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { invoked, plain } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');
 

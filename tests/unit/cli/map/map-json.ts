@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { Ajv2020 } from 'ajv8/dist/2020.js';
 import { expect } from 'vitest';
-import type { HandlingMap } from '../../../../src/cli/map/handling-map.js';
-import { invoked } from '../../../harness/invoked.js';
+import type { HandlingMap } from '../../../../src/cli/map/handling-map.ts';
+import { invoked } from '../../../harness/invoked.ts';
 
 const schema = readFileSync(
   path.join(import.meta.dirname, '../../../../docs/handling-map.schema.json'),

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_FILE_BYTES } from '../../../../src/analysis/coverage-limits.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
-import { mapJson } from './map-json.js';
+import { MAX_FILE_BYTES } from '../../../../src/analysis/coverage-limits.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
+import { mapJson } from './map-json.ts';
 
 const FORMATS = [[[]], [['--markdown']], [['--html']]];
 

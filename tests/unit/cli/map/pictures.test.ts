@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { mapPages } from '../../../../scripts/docs/map-pictures.js';
-import { OPERATIONS } from '../../../../src/taxonomy/index.js';
-import { stepWords, STEP_KINDS } from '../../../../src/cli/map/words.js';
+import { mapPages } from '../../../../scripts/docs/map-pictures.ts';
+import { OPERATIONS } from '../../../../src/taxonomy/index.ts';
+import { stepWords, STEP_KINDS } from '../../../../src/cli/map/words.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');
 const imageOf = (name: string): string => readFileSync(path.join(root, 'docs/images', name), 'utf8');

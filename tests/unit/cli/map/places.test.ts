@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { invoked } from '../../../harness/invoked.js';
-import { mapJson } from './map-json.js';
-import { project } from '../../../harness/temporary-project.js';
+import { invoked } from '../../../harness/invoked.ts';
+import { mapJson } from './map-json.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const HELPER = `import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't' });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
-import { mapJson } from './map-json.js';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
+import { mapJson } from './map-json.ts';
 
 const FORMATS = [[[]], [['--markdown']], [['--html']]];
 const KAFKA_PROJECT = JSON.stringify({ dependencies: { kafkajs: '2' } });

@@ -1,8 +1,8 @@
 /* With the Java client's API, a caller must learn of a failed abort, or it keeps a dead producer. */
 import { describe, expect, it } from 'vitest';
-import { fixesIn, harmsOfJavaFixes } from '../../../harness/fixes/java-suggestions.js';
-import { messagesOf } from '../../../harness/lint.js';
-import { offersOf } from '../../../harness/offered.js';
+import { fixesIn, harmsOfJavaFixes } from '../../../harness/fixes/java-suggestions.ts';
+import { messagesOf } from '../../../harness/lint.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 const WORK = 'await producer.send(record); await producer.commitTransaction();';
 const publisher = (body: string, head = '', type = ''): string => `${head}

@@ -1,8 +1,8 @@
 /* A guard on an abort that has a handler of its own would keep that handler from running. */
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import { afterFirstOffer, offersOf } from '../../../harness/offered.js';
-import { STRICT_ON_MISTAKES } from '../../../harness/presets.js';
+import { afterFirstOffer, offersOf } from '../../../harness/offered.ts';
+import { STRICT_ON_MISTAKES } from '../../../harness/presets.ts';
 
 const publisher = (handling: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
 const producer = new KafkaJS.Kafka().producer({ 'transactional.id': 't' });

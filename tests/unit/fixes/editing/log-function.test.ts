@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { offersOf } from '../../../harness/offered.js';
+import { offersOf } from '../../../harness/offered.ts';
 
 const offerOf = (code: string, rule: RegExp, cwd?: string) => offersOf(code, 'app.ts', rule, cwd)[0];
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { offersOf } from '../../../harness/offered.js';
+import { offersOf } from '../../../harness/offered.ts';
 
 it('removes a declared predicate that has lost its last use', () => {
   const code = `declare function isAbortable(error: unknown): boolean;

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { KAFKAJS, logged } from '../../../harness/fix-preludes.js';
+import { KAFKAJS, logged } from '../../../harness/fix-preludes.ts';
 import {
   exportedRun,
   itWithholds,
   transactionWithHandler,
   offeredTextsOf,
-} from '../../../harness/fixes/withheld.js';
-import { messagesOf } from '../../../harness/lint.js';
+} from '../../../harness/fixes/withheld.ts';
+import { messagesOf } from '../../../harness/lint.ts';
 
 describe('an abort', () => {
   it('is not skipped or guarded before code that announces it', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { offersOf } from '../../../harness/offered.js';
+import { offersOf } from '../../../harness/offered.ts';
 
 describe('a call in a branch that no error takes', () => {
   const summaryFor = (call: string): string | undefined =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mainSummaryOf } from '../../../harness/fixes/first-offer.js';
+import { mainSummaryOf } from '../../../harness/fixes/first-offer.ts';
 
 it('leaves a removal to the editor if a comment stood above its test', () => {
   const code = `export async function undo(producer) {

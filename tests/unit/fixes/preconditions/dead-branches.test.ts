@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { project } from '../../../harness/temporary-project.js';
-import { offersOf } from '../../../harness/offered.js';
+import { project } from '../../../harness/temporary-project.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 const UNSAFE = /^unsafe: Remove the check and its branch\.$/;
 const LEFT_TO_EDITOR = /^editor: Remove the check and its branch\.$/;

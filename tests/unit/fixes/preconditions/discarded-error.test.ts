@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { offersOf } from '../../../harness/offered.js';
-import { inTransaction, KAFKAJS } from '../../../harness/fix-preludes.js';
+import { offersOf } from '../../../harness/offered.ts';
+import { inTransaction, KAFKAJS } from '../../../harness/fix-preludes.ts';
 
 it.each([
   ['console.warn', /^autofix$/],

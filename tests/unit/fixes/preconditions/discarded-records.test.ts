@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SEND_ONCE, offersOf } from '../../../harness/offered.js';
+import { SEND_ONCE, offersOf } from '../../../harness/offered.ts';
 
 const SEND = `await sender.send(record).catch((error) => {
   if (error.name !== 'TimeoutException') throw error;

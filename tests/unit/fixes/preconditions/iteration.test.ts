@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { offersOf } from '../../../harness/offered.js';
-import { resendingPublisher } from '../../../harness/programs/java-api.js';
+import { offersOf } from '../../../harness/offered.ts';
+import { resendingPublisher } from '../../../harness/programs/java-api.ts';
 
 const tierOf = (code: string, file: string): string | undefined =>
   offersOf(code, file, /send-retry|around-abort/)[0]?.summary.split(':')[0];

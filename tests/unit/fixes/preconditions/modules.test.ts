@@ -1,9 +1,9 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { kafkajs } from '../../../harness/client-preludes.js';
-import { offerBeside } from '../../../harness/fixes/first-offer.js';
-import { offersOf } from '../../../harness/offered.js';
-import { project } from '../../../harness/temporary-project.js';
+import { kafkajs } from '../../../harness/client-preludes.ts';
+import { offerBeside } from '../../../harness/fixes/first-offer.ts';
+import { offersOf } from '../../../harness/offered.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 it.each([
   ['', false],

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { invoked } from '../../../harness/invoked.js';
-import { TestProject } from '../../../harness/linted-project.js';
-import { offersOf } from '../../../harness/offered.js';
+import { invoked } from '../../../harness/invoked.ts';
+import { TestProject } from '../../../harness/linted-project.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 const OPTIONS = { strict: true, lib: ['lib.es5.d.ts', 'lib.es2015.promise.d.ts'], types: [] };
 

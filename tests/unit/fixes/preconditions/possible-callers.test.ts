@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { offersOf } from '../../../harness/offered.js';
-import { project } from '../../../harness/temporary-project.js';
+import { offersOf } from '../../../harness/offered.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 it.each([
   [{ main: 'index.js' }, 'autofix'],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { mainSummaryOf } from '../../../harness/fixes/first-offer.js';
-import { offersOf } from '../../../harness/offered.js';
-import { storingWithLoop } from '../../../harness/programs/java-api.js';
+import { mainSummaryOf } from '../../../harness/fixes/first-offer.ts';
+import { offersOf } from '../../../harness/offered.ts';
+import { storingWithLoop } from '../../../harness/programs/java-api.ts';
 
 it.each([
   ['Not stored', /^autofix$/],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { CONFLUENT, consumed, CONSUMER, WRITE } from '../../../harness/fix-preludes.js';
-import { messagesOf } from '../../../harness/lint.js';
+import { CONFLUENT, consumed, CONSUMER, WRITE } from '../../../harness/fix-preludes.ts';
+import { messagesOf } from '../../../harness/lint.ts';
 
 /** What the report of a program's swallowed error offers. */
 function offerIn(code: string): 'autofix' | 'suggestion' | 'nothing' {

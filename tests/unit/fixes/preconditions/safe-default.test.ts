@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { offersOf } from '../../../harness/offered.js';
+import { offersOf } from '../../../harness/offered.ts';
 
 it('leaves a default that throws into an outer catch to the editor', () => {
   const code = `export async function finish(producer) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mainSummaryOf } from '../../../harness/fixes/first-offer.js';
+import { mainSummaryOf } from '../../../harness/fixes/first-offer.ts';
 
 it.each([
   ['', /^autofix$/],

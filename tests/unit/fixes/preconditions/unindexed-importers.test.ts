@@ -1,8 +1,8 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { SEND_ONCE, offersOf } from '../../../harness/offered.js';
-import { resendingPublisher } from '../../../harness/programs/java-api.js';
-import { project } from '../../../harness/temporary-project.js';
+import { SEND_ONCE, offersOf } from '../../../harness/offered.ts';
+import { resendingPublisher } from '../../../harness/programs/java-api.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 function summaryBeside(files: Record<string, string>): string | undefined {
   const cwd = project({ 'package.json': '{ "name": "shop" }', 'src/bus.js': resendingPublisher(), ...files });

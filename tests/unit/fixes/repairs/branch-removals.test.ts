@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { firstOfferOf } from '../../../harness/fixes/first-offer.js';
-import { REPLACEABLE_KAFKAJS } from '../../../harness/programs/kafkajs.js';
+import { firstOfferOf } from '../../../harness/fixes/first-offer.ts';
+import { REPLACEABLE_KAFKAJS } from '../../../harness/programs/kafkajs.ts';
 
 describe('the only branch of a handler', () => {
   const ABORT = 'producer.abortTransaction()';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { firstOfferOf } from '../../../harness/fixes/first-offer.js';
-import { lint } from '../../../harness/lint.js';
-import { REPLACEABLE_CONFLUENT } from '../../../harness/programs/librdkafka.js';
+import { firstOfferOf } from '../../../harness/fixes/first-offer.ts';
+import { lint } from '../../../harness/lint.ts';
+import { REPLACEABLE_CONFLUENT } from '../../../harness/programs/librdkafka.ts';
 
 describe('an abort behind a check that is never true', () => {
   const program = (attempt: string, branch = 'await tx.abort();'): string => `${REPLACEABLE_CONFLUENT}

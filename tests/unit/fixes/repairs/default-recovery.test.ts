@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { firstOfferOf } from '../../../harness/fixes/first-offer.js';
-import { REPLACEABLE_KAFKAJS } from '../../../harness/programs/kafkajs.js';
+import { firstOfferOf } from '../../../harness/fixes/first-offer.ts';
+import { REPLACEABLE_KAFKAJS } from '../../../harness/programs/kafkajs.ts';
 
 it('keeps the log line of the old default when a recovery becomes the default', () => {
   const RECOVERY = 'await producer.disconnect();\n      throw error;';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { offersOf } from '../../../harness/offered.js';
+import { offersOf } from '../../../harness/offered.ts';
 
 const HEAD = `import Kafka from 'node-rdkafka';
 const producer = new Kafka.Producer({ 'transactional.id': 'a' });`;

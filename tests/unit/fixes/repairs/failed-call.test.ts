@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { mainSummaryOf, offerWithHelper } from '../../../harness/fixes/first-offer.js';
-import { storingWithLoop } from '../../../harness/programs/java-api.js';
+import { mainSummaryOf, offerWithHelper } from '../../../harness/fixes/first-offer.ts';
+import { storingWithLoop } from '../../../harness/programs/java-api.ts';
 
 it('removes a resend together with the assignment of its result', () => {
   const retry = `let result;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { mainSummaryOf } from '../../../harness/fixes/first-offer.js';
-import { storingWithLoop } from '../../../harness/programs/java-api.js';
+import { mainSummaryOf } from '../../../harness/fixes/first-offer.ts';
+import { storingWithLoop } from '../../../harness/programs/java-api.ts';
 
 it.each([
   ['error', /^autofix$/],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { offerBeside } from '../../../harness/fixes/first-offer.js';
+import { offerBeside } from '../../../harness/fixes/first-offer.ts';
 
 it.each([
   ['', /^editor: Remove the retry/],

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { firstOfferOf } from '../../../harness/fixes/first-offer.js';
-import { offersOf } from '../../../harness/offered.js';
-import { REPLACEABLE_CONFLUENT } from '../../../harness/programs/librdkafka.js';
+import { firstOfferOf } from '../../../harness/fixes/first-offer.ts';
+import { offersOf } from '../../../harness/offered.ts';
+import { REPLACEABLE_CONFLUENT } from '../../../harness/programs/librdkafka.ts';
 
 const HEAD = `import Kafka from 'node-rdkafka';
 const producer = new Kafka.Producer({ 'transactional.id': 'a' });`;

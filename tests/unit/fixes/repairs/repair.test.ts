@@ -7,8 +7,8 @@ import path from 'node:path';
 import { diffLines } from 'diff';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { CLIENT_TYPES } from '../../../harness/client-types.js';
-import { offersOf } from '../../../harness/offered.js';
+import { CLIENT_TYPES } from '../../../harness/client-types.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 const MAIN_RULES = /send-retry|around-abort|recoverable-path/;
 const folder = import.meta.dirname;

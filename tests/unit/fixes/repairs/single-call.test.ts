@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { offerWithHelper } from '../../../harness/fixes/first-offer.js';
+import { offerWithHelper } from '../../../harness/fixes/first-offer.ts';
 
 it.each([
   ['(work: () => Promise<any>): Promise<any>', /^none/],

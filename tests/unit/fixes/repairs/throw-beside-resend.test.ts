@@ -1,7 +1,7 @@
 /* A handler that resends and swallows is fixed in two steps. */
 import { expect, it } from 'vitest';
-import { javaTransaction, mainRulesIn, RESEND } from '../../../harness/main-rules.js';
-import { offersOf } from '../../../harness/offered.js';
+import { javaTransaction, mainRulesIn, RESEND } from '../../../harness/main-rules.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 const AGAIN = 'await producer.send(record); await producer.commitTransaction();';
 const IF = `if (e instanceof TimeoutException) { ${AGAIN}`;

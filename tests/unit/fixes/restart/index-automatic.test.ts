@@ -2,9 +2,9 @@
 
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
-import { SEND_ONCE, offersOf, EDITOR_RESTART, UNSAFE_RESTART } from '../../../harness/offered.js';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
+import { SEND_ONCE, offersOf, EDITOR_RESTART, UNSAFE_RESTART } from '../../../harness/offered.ts';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { project } from '../../../harness/temporary-project.js';
-import { offersOf, EDITOR_RESTART } from '../../../harness/offered.js';
+import { project } from '../../../harness/temporary-project.ts';
+import { offersOf, EDITOR_RESTART } from '../../../harness/offered.ts';
 
 const PUBLISH = `import { producer } from './kafka.js';
 export async function publish(record) {

@@ -5,9 +5,9 @@
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
-import { offersOf } from '../../../harness/offered.js';
+import { checked } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { noAbortableHandlingAroundAbort } from '../../../../src/rules/no-abortable-handling-around-abort.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.js';
-import { CONFLUENT, supervised } from '../../../harness/fix-preludes.js';
-import { onlyOfferOf } from '../../../harness/fixes/first-offer.js';
-import { itFixesOnly } from '../../../harness/fixes/variations.js';
-import { messagesOf } from '../../../harness/lint.js';
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { noAbortableHandlingAroundAbort } from '../../../../src/rules/no-abortable-handling-around-abort.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.ts';
+import { CONFLUENT, supervised } from '../../../harness/fix-preludes.ts';
+import { onlyOfferOf } from '../../../harness/fixes/first-offer.ts';
+import { itFixesOnly } from '../../../harness/fixes/variations.ts';
+import { messagesOf } from '../../../harness/lint.ts';
+import { RuleTester } from '../../../harness/rule-tester.ts';
 
 const rollBack = (branch: string): string =>
   rdkafka(`

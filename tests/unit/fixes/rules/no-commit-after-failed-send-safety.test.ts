@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
-import { CONFLUENT, KAFKAJS } from '../../../harness/fix-preludes.js';
-import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.js';
+import { CONFLUENT, KAFKAJS } from '../../../harness/fix-preludes.ts';
+import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.ts';
 
 describe('passing on the error of a send', () => {
   const program = (work: string): string => `${KAFKAJS}

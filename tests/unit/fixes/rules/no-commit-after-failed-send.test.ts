@@ -1,7 +1,7 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
-import { noCommitAfterFailedSend } from '../../../../src/rules/no-commit-after-failed-send.js';
-import { confluent, kafkajs } from '../../../harness/client-preludes.js';
-import { relayed, supervised } from '../../../harness/fix-preludes.js';
+import { RuleTester } from '../../../harness/rule-tester.ts';
+import { noCommitAfterFailedSend } from '../../../../src/rules/no-commit-after-failed-send.ts';
+import { confluent, kafkajs } from '../../../harness/client-preludes.ts';
+import { relayed, supervised } from '../../../harness/fix-preludes.ts';
 
 new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailedSend, {
   valid: [],

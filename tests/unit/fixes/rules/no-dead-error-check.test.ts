@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { noDeadErrorCheck } from '../../../../src/rules/no-dead-error-check.js';
-import { confluent, kafkajs, platformatic } from '../../../harness/client-preludes.js';
-import { KAFKAJS, PLATFORMATIC } from '../../../harness/fix-preludes.js';
-import { onlyOfferOf } from '../../../harness/fixes/first-offer.js';
-import { itFixesOnly } from '../../../harness/fixes/variations.js';
-import { messagesOf } from '../../../harness/lint.js';
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { noDeadErrorCheck } from '../../../../src/rules/no-dead-error-check.ts';
+import { confluent, kafkajs, platformatic } from '../../../harness/client-preludes.ts';
+import { KAFKAJS, PLATFORMATIC } from '../../../harness/fix-preludes.ts';
+import { onlyOfferOf } from '../../../harness/fixes/first-offer.ts';
+import { itFixesOnly } from '../../../harness/fixes/variations.ts';
+import { messagesOf } from '../../../harness/lint.ts';
+import { RuleTester } from '../../../harness/rule-tester.ts';
 
 new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
   valid: [],

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { noFloatingTransactionCall } from '../../../../src/rules/no-floating-transaction-call.js';
-import { confluent, kafkajs } from '../../../harness/client-preludes.js';
-import { offerWithHelper } from '../../../harness/fixes/first-offer.js';
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { noFloatingTransactionCall } from '../../../../src/rules/no-floating-transaction-call.ts';
+import { confluent, kafkajs } from '../../../harness/client-preludes.ts';
+import { offerWithHelper } from '../../../harness/fixes/first-offer.ts';
+import { RuleTester } from '../../../harness/rule-tester.ts';
 
 new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransactionCall, {
   valid: [],

@@ -1,6 +1,6 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
-import { noOperationOutsideTransaction } from '../../../../src/rules/no-operation-outside-transaction.js';
-import { kafkajs } from '../../../harness/client-preludes.js';
+import { RuleTester } from '../../../harness/rule-tester.ts';
+import { noOperationOutsideTransaction } from '../../../../src/rules/no-operation-outside-transaction.ts';
+import { kafkajs } from '../../../harness/client-preludes.ts';
 
 new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOutsideTransaction, {
   valid: [],

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { CONFLUENT, KAFKAJS, RDKAFKA } from '../../../harness/fix-preludes.js';
-import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.js';
-import { messagesOf } from '../../../harness/lint.js';
-import { afterFirstOffer } from '../../../harness/offered.js';
+import { CONFLUENT, KAFKAJS, RDKAFKA } from '../../../harness/fix-preludes.ts';
+import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.ts';
+import { messagesOf } from '../../../harness/lint.ts';
+import { afterFirstOffer } from '../../../harness/offered.ts';
 
 describe('sending once', () => {
   const program = (work: string, helper = ''): string => `${KAFKAJS}

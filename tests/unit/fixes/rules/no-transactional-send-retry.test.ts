@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { noTransactionalSendRetry } from '../../../../src/rules/no-transactional-send-retry.js';
-import { kafkajs } from '../../../harness/client-preludes.js';
+import { noTransactionalSendRetry } from '../../../../src/rules/no-transactional-send-retry.ts';
+import { kafkajs } from '../../../harness/client-preludes.ts';
 import {
   CONFLUENT,
   consumed,
@@ -8,10 +8,10 @@ import {
   KAFKAJS,
   PLATFORMATIC,
   supervised,
-} from '../../../harness/fix-preludes.js';
-import { onlyOfferOf } from '../../../harness/fixes/first-offer.js';
-import { offersOf } from '../../../harness/offered.js';
-import { RuleTester } from '../../../harness/rule-tester.js';
+} from '../../../harness/fix-preludes.ts';
+import { onlyOfferOf } from '../../../harness/fixes/first-offer.ts';
+import { offersOf } from '../../../harness/offered.ts';
+import { RuleTester } from '../../../harness/rule-tester.ts';
 
 const SEND_ONCE =
   'Remove the retry, and send once. Records are lost unless each caller keeps those of a failed send, and recovers the producer before it sends them again.';

@@ -1,9 +1,9 @@
 import { describe } from 'vitest';
-import { noUnguardedAbort } from '../../../../src/rules/no-unguarded-abort.js';
-import { kafkajs } from '../../../harness/client-preludes.js';
-import { KAFKAJS } from '../../../harness/fix-preludes.js';
-import { itFixesOnly } from '../../../harness/fixes/variations.js';
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { noUnguardedAbort } from '../../../../src/rules/no-unguarded-abort.ts';
+import { kafkajs } from '../../../harness/client-preludes.ts';
+import { KAFKAJS } from '../../../harness/fix-preludes.ts';
+import { itFixesOnly } from '../../../harness/fixes/variations.ts';
+import { RuleTester } from '../../../harness/rule-tester.ts';
 
 const SEND = 'await producer.send(record);';
 const COMMIT = 'await producer.commitTransaction();';

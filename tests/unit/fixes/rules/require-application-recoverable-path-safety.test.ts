@@ -7,10 +7,10 @@ import {
   KAFKAJS,
   supervised,
   WRITE,
-} from '../../../harness/fix-preludes.js';
-import { onlyOfferOf } from '../../../harness/fixes/first-offer.js';
-import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.js';
-import { offersOf } from '../../../harness/offered.js';
+} from '../../../harness/fix-preludes.ts';
+import { onlyOfferOf } from '../../../harness/fixes/first-offer.ts';
+import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 describe('a swallowed error in eachMessage is rethrown', () => {
   const run = (work = 'await write(m);'): string =>

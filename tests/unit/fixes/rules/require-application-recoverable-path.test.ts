@@ -1,7 +1,7 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
-import { requireApplicationRecoverablePath } from '../../../../src/rules/require-application-recoverable-path.js';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.js';
-import { relayed, supervised } from '../../../harness/fix-preludes.js';
+import { RuleTester } from '../../../harness/rule-tester.ts';
+import { requireApplicationRecoverablePath } from '../../../../src/rules/require-application-recoverable-path.ts';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.ts';
+import { relayed, supervised } from '../../../harness/fix-preludes.ts';
 
 new RuleTester().run('fixes of require-application-recoverable-path', requireApplicationRecoverablePath, {
   valid: [],

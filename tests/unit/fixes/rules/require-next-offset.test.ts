@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { requireNextOffset } from '../../../../src/rules/require-next-offset.js';
-import { confluent, kafkajs, rdkafka } from '../../../harness/client-preludes.js';
-import { KAFKAJS } from '../../../harness/fix-preludes.js';
-import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.js';
-import { messagesOf } from '../../../harness/lint.js';
-import { afterFirstOffer, offersOf } from '../../../harness/offered.js';
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { requireNextOffset } from '../../../../src/rules/require-next-offset.ts';
+import { confluent, kafkajs, rdkafka } from '../../../harness/client-preludes.ts';
+import { KAFKAJS } from '../../../harness/fix-preludes.ts';
+import { inSupervisedTransaction, itFixesOnly } from '../../../harness/fixes/variations.ts';
+import { messagesOf } from '../../../harness/lint.ts';
+import { afterFirstOffer, offersOf } from '../../../harness/offered.ts';
+import { RuleTester } from '../../../harness/rule-tester.ts';
 
 new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
   valid: [],

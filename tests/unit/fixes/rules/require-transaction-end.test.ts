@@ -1,6 +1,6 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
-import { requireTransactionEnd } from '../../../../src/rules/require-transaction-end.js';
-import { confluent, kafkajs } from '../../../harness/client-preludes.js';
+import { RuleTester } from '../../../harness/rule-tester.ts';
+import { requireTransactionEnd } from '../../../../src/rules/require-transaction-end.ts';
+import { confluent, kafkajs } from '../../../harness/client-preludes.ts';
 
 new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, {
   valid: [],

@@ -1,6 +1,6 @@
-import { RuleTester } from '../../../harness/rule-tester.js';
-import { validTransactionCall } from '../../../../src/rules/valid-transaction-call.js';
-import { kafkajs } from '../../../harness/client-preludes.js';
+import { RuleTester } from '../../../harness/rule-tester.ts';
+import { validTransactionCall } from '../../../../src/rules/valid-transaction-call.ts';
+import { kafkajs } from '../../../harness/client-preludes.ts';
 
 new RuleTester().run('fixes of valid-transaction-call', validTransactionCall, {
   valid: [],

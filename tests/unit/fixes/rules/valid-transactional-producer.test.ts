@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { validTransactionalProducer } from '../../../../src/rules/valid-transactional-producer.js';
-import { offersOf } from '../../../harness/offered.js';
-import { RuleTester } from '../../../harness/rule-tester.js';
+import { validTransactionalProducer } from '../../../../src/rules/valid-transactional-producer.ts';
+import { offersOf } from '../../../harness/offered.ts';
+import { RuleTester } from '../../../harness/rule-tester.ts';
 
 new RuleTester().run('fixes of valid-transactional-producer', validTransactionalProducer, {
   valid: [],

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { inTransaction, KAFKAJS, supervised } from '../../../harness/fix-preludes.js';
-import { offersOf } from '../../../harness/offered.js';
+import { inTransaction, KAFKAJS, supervised } from '../../../harness/fix-preludes.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 it.each([
   ['const nap = (ms) => new Promise((resolve) => setTimeout(resolve, ms));', 'nap', false],

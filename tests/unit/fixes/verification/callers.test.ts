@@ -1,9 +1,9 @@
 /* What the callers of a function decide about a fix inside it. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { offerBeside } from '../../../harness/fixes/first-offer.js';
-import { offersOf, SEND_ONCE } from '../../../harness/offered.js';
-import { project } from '../../../harness/temporary-project.js';
+import { offerBeside } from '../../../harness/fixes/first-offer.ts';
+import { offersOf, SEND_ONCE } from '../../../harness/offered.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const PARTS = {
   send: 'await tx.send(record);',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { javaTransaction } from '../../../harness/main-rules.js';
-import { offersOf } from '../../../harness/offered.js';
+import { javaTransaction } from '../../../harness/main-rules.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 describe('removing a resend', () => {
   const RESEND = 'if (e instanceof TimeoutException) await producer.send(record);';

@@ -9,12 +9,12 @@ import {
   removed,
   replaced,
   type Change,
-} from '../../../../src/fixes/editing/change.js';
-import { changesKeptCode } from '../../../../src/fixes/verification/kept-syntax.js';
-import type { Source } from '../../../../src/support/syntax/estree.js';
-import { lastSource, messagesOf } from '../../../harness/lint.js';
-import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.js';
-import { afterFirstOffer } from '../../../harness/offered.js';
+} from '../../../../src/fixes/editing/change.ts';
+import { changesKeptCode } from '../../../../src/fixes/verification/kept-syntax.ts';
+import type { Source } from '../../../../src/support/syntax/estree.ts';
+import { lastSource, messagesOf } from '../../../harness/lint.ts';
+import { IS_EXHAUSTIVE } from '../../../harness/thoroughness.ts';
+import { afterFirstOffer } from '../../../harness/offered.ts';
 
 const DEAD = "e.name === 'TransactionAbortableException'";
 const ABORT = 'producer.abortTransaction()';

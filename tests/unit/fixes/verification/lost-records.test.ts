@@ -1,8 +1,8 @@
 /* No fix turns an outage into lost records. Each withheld program has a twin that gets its suggestion. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { offersOf, SEND_ONCE } from '../../../harness/offered.js';
-import { project } from '../../../harness/temporary-project.js';
+import { offersOf, SEND_ONCE } from '../../../harness/offered.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const DROPS =
   'none: A handler drops the failure and goes on, so the fix could lose the failed records: first make it rethrow, exit or send them again.';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../harness/checked.js';
-import { CONSUMER, supervised } from '../../../harness/fix-preludes.js';
-import { exportedRun, itWithholds } from '../../../harness/fixes/withheld.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked } from '../../../harness/checked.ts';
+import { CONSUMER, supervised } from '../../../harness/fix-preludes.ts';
+import { exportedRun, itWithholds } from '../../../harness/fixes/withheld.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const SWALLOWS = 'try { await write(m); } catch (e) { console.warn(e); }';
 

@@ -1,7 +1,7 @@
 // No fix makes a consumer exit, or lets it repeat its output.
 import { expect, it } from 'vitest';
-import { kafkajs } from '../../../harness/client-preludes.js';
-import { offersOf } from '../../../harness/offered.js';
+import { kafkajs } from '../../../harness/client-preludes.ts';
+import { offersOf } from '../../../harness/offered.ts';
 
 const consuming = (handler: string, after = ''): string =>
   kafkajs(`

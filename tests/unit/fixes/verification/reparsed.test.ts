@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { messagesOf } from '../../../harness/lint.js';
+import { messagesOf } from '../../../harness/lint.ts';
 
 it('offers a fix in a file whose unrelated class has a decorator before its export', () => {
   const code = `import { Injectable } from '@nestjs/common';

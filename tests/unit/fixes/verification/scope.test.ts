@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { analyse } from '../../../../src/analysis/index.js';
-import { inserted } from '../../../../src/fixes/editing/change.js';
-import { verificationScopeOf } from '../../../../src/fixes/verification/scope.js';
-import { messagesOf } from '../../../harness/lint.js';
-import { sourceOf } from '../../../harness/source-of.js';
-import { afterFirstOffer } from '../../../harness/offered.js';
-import { KAFKAJS } from '../../../harness/fix-preludes.js';
+import { analyse } from '../../../../src/analysis/index.ts';
+import { inserted } from '../../../../src/fixes/editing/change.ts';
+import { verificationScopeOf } from '../../../../src/fixes/verification/scope.ts';
+import { messagesOf } from '../../../harness/lint.ts';
+import { sourceOf } from '../../../harness/source-of.ts';
+import { afterFirstOffer } from '../../../harness/offered.ts';
+import { KAFKAJS } from '../../../harness/fix-preludes.ts';
 
 const SWALLOWS = 'try { await write(m); } catch { /* here */ }';
 

@@ -2,9 +2,9 @@ import path from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { ESLint, Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../src/index.js';
-import { kafkajs } from '../../../harness/client-preludes.js';
-import { afterFirstOffer } from '../../../harness/offered.js';
+import plugin from '../../../../src/index.ts';
+import { kafkajs } from '../../../harness/client-preludes.ts';
+import { afterFirstOffer } from '../../../harness/offered.ts';
 
 /** Each call has a producer of its own, so that no broken one is kept. */
 const BEGIN = "new Kafka({}).producer({ transactionalId: 'orders' }).transaction()";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.js';
-import { lint } from '../../../harness/lint.js';
-import { begunPublisher } from '../../../harness/programs/kafkajs.js';
-import { messagesFrom } from '../../../harness/reports.js';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.ts';
+import { lint } from '../../../harness/lint.ts';
+import { begunPublisher } from '../../../harness/programs/kafkajs.ts';
+import { messagesFrom } from '../../../harness/reports.ts';
 
 const around = (operation: string, check: string): string => `
 export async function run(messages) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { RESUMABLE_TESTS } from '../../../../src/rules/messages/error-spelling.js';
-import { confluent, platformatic, rdkafka } from '../../../harness/client-preludes.js';
-import { lint } from '../../../harness/lint.js';
+import { RESUMABLE_TESTS } from '../../../../src/rules/messages/error-spelling.ts';
+import { confluent, platformatic, rdkafka } from '../../../harness/client-preludes.ts';
+import { lint } from '../../../harness/lint.ts';
 
 describe('the test for a commit that may be repeated', () => {
   it.each([

@@ -1,12 +1,12 @@
 /* ESLint gets a suggestion's title, and `check` the same text with the quoted code in full. */
 import { expect, it } from 'vitest';
-import * as answers from '../../../../src/fixes/applicability.js';
-import { FIX_KINDS, titleOf, type FixKind } from '../../../../src/fixes/fix-kinds.js';
-import { filledIn, placeholdersIn } from '../../../../src/rules/messages/diagnostics.js';
-import { titleData } from '../../../../src/rules/messages/fix-descriptions.js';
-import { checked, KAFKAJS } from '../../../harness/checked.js';
-import { project } from '../../../harness/temporary-project.js';
-import { messagesOf } from '../../../harness/lint.js';
+import * as answers from '../../../../src/fixes/applicability.ts';
+import { FIX_KINDS, titleOf, type FixKind } from '../../../../src/fixes/fix-kinds.ts';
+import { filledIn, placeholdersIn } from '../../../../src/rules/messages/diagnostics.ts';
+import { titleData } from '../../../../src/rules/messages/fix-descriptions.ts';
+import { checked, KAFKAJS } from '../../../harness/checked.ts';
+import { project } from '../../../harness/temporary-project.ts';
+import { messagesOf } from '../../../harness/lint.ts';
 
 const CAUTION =
   'Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../harness/checked.js';
-import { confluent, kafkajs } from '../../../harness/client-preludes.js';
-import { replacementAdvice } from '../../../harness/main-rules.js';
-import { swallowingPublisher } from '../../../harness/programs/java-api.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked } from '../../../harness/checked.ts';
+import { confluent, kafkajs } from '../../../harness/client-preludes.ts';
+import { replacementAdvice } from '../../../harness/main-rules.ts';
+import { swallowingPublisher } from '../../../harness/programs/java-api.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const ALWAYS = 'After any error, even from the begin or the abort,';
 

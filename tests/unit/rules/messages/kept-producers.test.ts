@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../src/index.js';
-import { TestProject } from '../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../harness/twins.js';
+import plugin from '../../../../src/index.ts';
+import { TestProject } from '../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../harness/twins.ts';
 
 describe('the warning about a producer that is kept', () => {
   const publisher = `${KAFKAJS}\nconst producer = make();\nexport async function publish(messages) { ${transaction()} }`;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.js';
-import { invoked } from '../../../harness/invoked.js';
-import { replacementAdvice } from '../../../harness/main-rules.js';
-import { JAVA_SWALLOWS, swallowingPublisher } from '../../../harness/programs/java-api.js';
-import { CONFLUENT_WORKER, HEARTBEAT_HANDLERS } from '../../../harness/programs/heartbeats.js';
-import { messageTextsFrom, messageTextsOf } from '../../../harness/reports.js';
-import { project } from '../../../harness/temporary-project.js';
+import { confluent, kafkajs, platformatic, rdkafka } from '../../../harness/client-preludes.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { replacementAdvice } from '../../../harness/main-rules.ts';
+import { JAVA_SWALLOWS, swallowingPublisher } from '../../../harness/programs/java-api.ts';
+import { CONFLUENT_WORKER, HEARTBEAT_HANDLERS } from '../../../harness/programs/heartbeats.ts';
+import { messageTextsFrom, messageTextsOf } from '../../../harness/reports.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const THIRD_RULE = 'require-application-recoverable-path';
 

@@ -1,8 +1,8 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { checked, KAFKAJS } from '../../../harness/checked.js';
-import { invoked } from '../../../harness/invoked.js';
-import { project } from '../../../harness/temporary-project.js';
+import { checked, KAFKAJS } from '../../../harness/checked.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const BUS = `${KAFKAJS}export async function publish(record) {
   const tx = await producer.transaction();

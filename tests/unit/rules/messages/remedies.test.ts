@@ -1,10 +1,10 @@
 /* A message asks for all that there is to do, and for nothing harmful. */
 import { describe, expect, it } from 'vitest';
-import { askingFor } from '../../../../src/rules/messages/remedies.js';
-import { isHarmful } from '../../../harness/harmful-advice.js';
-import { invoked } from '../../../harness/invoked.js';
-import { lint } from '../../../harness/lint.js';
-import { project } from '../../../harness/temporary-project.js';
+import { askingFor } from '../../../../src/rules/messages/remedies.ts';
+import { isHarmful } from '../../../harness/harmful-advice.ts';
+import { invoked } from '../../../harness/invoked.ts';
+import { lint } from '../../../harness/lint.ts';
+import { project } from '../../../harness/temporary-project.ts';
 
 const messagesOf = (code: string): string[] => lint(code, 'app.js', 'all').map(({ message }) => message);
 

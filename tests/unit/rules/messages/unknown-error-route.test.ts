@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { replaceablePublisher } from '../../../harness/programs/kafkajs.js';
-import { messagesFrom } from '../../../harness/reports.js';
+import { replaceablePublisher } from '../../../harness/programs/kafkajs.ts';
+import { messagesFrom } from '../../../harness/reports.ts';
 
 const REPLACE = 'await current.disconnect().catch(console.error); current = undefined;';
 

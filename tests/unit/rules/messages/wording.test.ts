@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Finding } from '../../../../src/analysis/result.js';
-import { profileOf, profiles, type ClientId } from '../../../../src/clients/index.js';
-import { MAX_MESSAGE_LENGTH } from '../../../../src/rules/messages/full-message.js';
-import { rules } from '../../../../src/rules/index.js';
-import { errorPhrase } from '../../../../src/rules/messages/wording.js';
-import type { Category, Operation, RowId } from '../../../../src/taxonomy/index.js';
+import type { Finding } from '../../../../src/analysis/result.ts';
+import { profileOf, profiles, type ClientId } from '../../../../src/clients/index.ts';
+import { MAX_MESSAGE_LENGTH } from '../../../../src/rules/messages/full-message.ts';
+import { rules } from '../../../../src/rules/index.ts';
+import { errorPhrase } from '../../../../src/rules/messages/wording.ts';
+import type { Category, Operation, RowId } from '../../../../src/taxonomy/index.ts';
 
 describe('errorPhrase', () => {
   const phrase = (client: ClientId, operation: Operation, rows: Finding['rows'], about?: Category): string =>

@@ -7,15 +7,15 @@
  *   // relay.js
  *   export class Relay extends Worker { async tick() { await transact(record); } }
  */
-import { contentsOf } from '../../../domain/heap.js';
-import { capturedCells } from '../../../domain/reachability.js';
-import { objectsInChainOf } from '../../../domain/prototypes.js';
-import { State } from '../../../domain/state.js';
-import type { Value } from '../../../domain/values.js';
-import { functionsIn } from '../../../engine/calls/reached-code.js';
-import type { Entry, Interpreter } from '../../../engine/interpreter.js';
-import type { IrFunction } from '../../../ir/instructions.js';
-import { relevanceOf } from '../../../selection/relevance.js';
+import { contentsOf } from '../../../domain/heap.ts';
+import { capturedCells } from '../../../domain/reachability.ts';
+import { objectsInChainOf } from '../../../domain/prototypes.ts';
+import { State } from '../../../domain/state.ts';
+import type { Value } from '../../../domain/values.ts';
+import { functionsIn } from '../../../engine/calls/reached-code.ts';
+import type { Entry, Interpreter } from '../../../engine/interpreter.ts';
+import type { IrFunction } from '../../../ir/instructions.ts';
+import { relevanceOf } from '../../../selection/relevance.ts';
 
 /** The `this` of an entry point. An arrow function in a field has captured it. */
 function thisOf({ values, shared }: Interpreter, { receiver, callee }: Entry): Value | undefined {

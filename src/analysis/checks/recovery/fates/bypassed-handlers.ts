@@ -4,15 +4,15 @@
  *
  *   try { return transact(record); } catch (error) { await renew(); throw error; }
  */
-import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
-import type { Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import type { Interpreter } from '../../../engine/interpreter.js';
-import { STOPPED } from '../../../engine/entry-points/second-call.js';
-import { unusableVariants } from '../../../kafka/errors/effects.js';
-import type { Observer } from '../../../kafka/events.js';
-import { isInTransaction } from './recoveries.js';
-import { soleError } from '../../queries/sole-error.js';
+import { has, Status, type ErrorRecord } from '../../../domain/errors.ts';
+import type { Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import type { Interpreter } from '../../../engine/interpreter.ts';
+import { STOPPED } from '../../../engine/entry-points/second-call.ts';
+import { unusableVariants } from '../../../kafka/errors/effects.ts';
+import type { Observer } from '../../../kafka/events.ts';
+import { isInTransaction } from './recoveries.ts';
+import { soleError } from '../../queries/sole-error.ts';
 
 export interface Bypass {
   /** The call whose promise is returned. */
@@ -38,7 +38,11 @@ export class BypassedHandlers {
   /** For each failed operation, the handler that its error bypasses. Undefined if that would not recover. */
   readonly byOperation = new Map<Site, Bypass | undefined>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   readonly bypassed: Required<Observer>['bypassed'] = (state, call, handler, runHandler) => {
     const error = soleError(state);

@@ -4,11 +4,11 @@
  *
  *   catch (error) { await producer.disconnect(); isHealthy = false; }
  */
-import { looksLikeConnectionEvent } from '../../../name-guesses/clients.js';
-import { lazy } from '../../../../support/memoize.js';
-import type { ErrorOrigin } from '../../../domain/errors.js';
-import type { Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
+import { looksLikeConnectionEvent } from '../../../name-guesses/clients.ts';
+import { lazy } from '../../../../support/memoize.ts';
+import type { ErrorOrigin } from '../../../domain/errors.ts';
+import type { Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
 import {
   acquisitionSiteOf,
   fieldNameOf,
@@ -18,21 +18,21 @@ import {
   libraryNameOf,
   untyped,
   type Value,
-} from '../../../domain/values.js';
-import { isArgument } from '../../../engine/entry-points/invoke.js';
-import type { Interpreter, Invocation } from '../../../engine/interpreter.js';
-import { ignoredExitCodesOf } from '../../../engine/errors/exit-code.js';
-import { reactionsTo } from '../../../engine/errors/reactions.js';
-import { hasWrites } from '../../../engine/calls/skipped-effects.js';
-import { concernsOnlyConsumer } from '../../../kafka/consumers/polled-consumers.js';
-import { isRelevant } from '../../../engine/calls/relevant-calls.js';
-import type { Location } from '../../../ir/instructions.js';
-import type { Observer } from '../../../kafka/events.js';
-import { settlesMessage } from '../../../project/job-queues.js';
-import { useOfClientMember } from '../../queries/client-members.js';
-import { isExportedOrReturned } from '../../queries/exits.js';
-import { producerKeyOf } from '../../queries/report-sites.js';
-import { overlap } from '../../../domain/variants.js';
+} from '../../../domain/values.ts';
+import { isArgument } from '../../../engine/entry-points/invoke.ts';
+import type { Interpreter, Invocation } from '../../../engine/interpreter.ts';
+import { ignoredExitCodesOf } from '../../../engine/errors/exit-code.ts';
+import { reactionsTo } from '../../../engine/errors/reactions.ts';
+import { hasWrites } from '../../../engine/calls/skipped-effects.ts';
+import { concernsOnlyConsumer } from '../../../kafka/consumers/polled-consumers.ts';
+import { isRelevant } from '../../../engine/calls/relevant-calls.ts';
+import type { Location } from '../../../ir/instructions.ts';
+import type { Observer } from '../../../kafka/events.ts';
+import { settlesMessage } from '../../../project/job-queues.ts';
+import { useOfClientMember } from '../../queries/client-members.ts';
+import { isExportedOrReturned } from '../../queries/exits.ts';
+import { producerKeyOf } from '../../queries/report-sites.ts';
+import { overlap } from '../../../domain/variants.ts';
 
 /** The clients' members that tell whether a producer is connected. */
 const STATUS_MEMBERS: readonly string[] = ['isConnected', 'closed', 'DISCONNECT'];
@@ -65,7 +65,11 @@ export class CloseWatchers {
   /** A read such as `producer.isConnected()`, anywhere in the program. */
   readonly #statusRead = lazy(() => useOfClientMember(this.interpreter, STATUS_MEMBERS));
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   #addEffect({ isOnSuccessPath, errors: [error] }: State, effect: Site): void {
     if (isOnSuccessPath) this.#nonSignals.add(effect);

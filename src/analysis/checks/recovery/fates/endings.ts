@@ -2,20 +2,20 @@
  * Says what has become of the producer when a path leaves its entry point: whether a later call can get it,
  * and if none is known to, why. The warnings, the fixes and `explain` ask for this through fates.ts.
  */
-import type { ErrorOrigin, ErrorRecord } from '../../../domain/errors.js';
-import { contentsOf, type HeapObject } from '../../../domain/heap.js';
-import type { State } from '../../../domain/state.js';
-import type { Value } from '../../../domain/values.js';
-import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
-import { isArgument } from '../../../engine/entry-points/invoke.js';
-import { STOPPED, stoppingCallsOf } from '../../../engine/entry-points/second-call.js';
-import { failureListenersOf } from '../../../engine/entry-points/workers.js';
-import type { Exit, Interpreter } from '../../../engine/interpreter.js';
-import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
-import { isKeptAfterCall, isGivenUp, type Ending, type ExplainedFate, type Fate } from './fate.js';
-import type { Lifetimes } from './lifetimes.js';
-import { recoveryOf } from './path-effects.js';
-import type { ProducerUse, ProducerUses } from './producer-uses.js';
+import type { ErrorOrigin, ErrorRecord } from '../../../domain/errors.ts';
+import { contentsOf, type HeapObject } from '../../../domain/heap.ts';
+import type { State } from '../../../domain/state.ts';
+import type { Value } from '../../../domain/values.ts';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.ts';
+import { isArgument } from '../../../engine/entry-points/invoke.ts';
+import { STOPPED, stoppingCallsOf } from '../../../engine/entry-points/second-call.ts';
+import { failureListenersOf } from '../../../engine/entry-points/workers.ts';
+import type { Exit, Interpreter } from '../../../engine/interpreter.ts';
+import { silenceReasonAt, type SilenceReason } from '../../silence-reason.ts';
+import { isKeptAfterCall, isGivenUp, type Ending, type ExplainedFate, type Fate } from './fate.ts';
+import type { Lifetimes } from './lifetimes.ts';
+import { recoveryOf } from './path-effects.ts';
+import type { ProducerUse, ProducerUses } from './producer-uses.ts';
 
 type Explanation = (origin: ErrorOrigin) => SilenceReason | undefined;
 
@@ -48,12 +48,22 @@ export function fateAtExit({ state, kind, entry, site }: Exit, error: ErrorRecor
 }
 
 export class Endings {
+  private readonly interpreter: Interpreter;
+  private readonly lifetimes: Lifetimes;
+  private readonly uses: ProducerUses;
+  private readonly fateAcrossPaths: (error: ErrorRecord, origin: ErrorOrigin) => ExplainedFate;
+
   constructor(
-    private readonly interpreter: Interpreter,
-    private readonly lifetimes: Lifetimes,
-    private readonly uses: ProducerUses,
-    private readonly fateAcrossPaths: (error: ErrorRecord, origin: ErrorOrigin) => ExplainedFate,
-  ) {}
+    interpreter: Interpreter,
+    lifetimes: Lifetimes,
+    uses: ProducerUses,
+    fateAcrossPaths: (error: ErrorRecord, origin: ErrorOrigin) => ExplainedFate,
+  ) {
+    this.interpreter = interpreter;
+    this.lifetimes = lifetimes;
+    this.uses = uses;
+    this.fateAcrossPaths = fateAcrossPaths;
+  }
 
   /** Call this at the exit, and call the function that it returns once all entry points have run. */
   readonly defer = (exit: Exit, error: ErrorRecord): (() => Ending) => {

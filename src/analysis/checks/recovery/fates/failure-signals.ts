@@ -4,16 +4,16 @@
  * is a signal. `this.batch = []`, `failures++` and `lastRun = Date.now()` do not say that the producer is
  * broken.
  */
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
-import { isEmptyCollection } from '../../../domain/heap.js';
-import { sharedAddresses } from '../../../domain/reachability.js';
-import { isWithin, entrySiteOf, type Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import { Flag, hasFlag, PROGRESS, shapeOf, type Value } from '../../../domain/values.js';
-import { isSubset } from '../../../domain/variants.js';
-import type { Exit, Interpreter } from '../../../engine/interpreter.js';
-import type { Observer } from '../../../kafka/events.js';
-import { surfacedAtExit } from '../../queries/exits.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.ts';
+import { isEmptyCollection } from '../../../domain/heap.ts';
+import { sharedAddresses } from '../../../domain/reachability.ts';
+import { isWithin, entrySiteOf, type Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import { Flag, hasFlag, PROGRESS, shapeOf, type Value } from '../../../domain/values.ts';
+import { isSubset } from '../../../domain/variants.ts';
+import type { Exit, Interpreter } from '../../../engine/interpreter.ts';
+import type { Observer } from '../../../kafka/events.ts';
+import { surfacedAtExit } from '../../queries/exits.ts';
 
 /**
  * Whether a write only puts back what the call has read, as in `const batch = buffer; ...; buffer = batch`.
@@ -73,7 +73,11 @@ export class FailureSignals implements Observer {
   /** For each operation, the error origins whose last handler has passed them to other code. */
   readonly #passedOn = new Map<Site, ErrorOrigin[]>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   #noteReturn({ state, site }: Exit): void {
     const isSuccess = state.errors.length === 0 && state.sessions.some(({ phase }) => phase === 'committed');

@@ -5,13 +5,13 @@
  *   if (built !== wanted) await renew();
  *   try { await transact(record); } catch { wanted++; }
  */
-import { reachableFrom } from '../../../../support/work-list.js';
-import type { ErrorRecord } from '../../../domain/errors.js';
-import { isJoined } from '../../../domain/join.js';
-import type { Site } from '../../../domain/sites.js';
-import { Flag, hasFlag, isCallable, nameIn, shapeOf, type Term, type Value } from '../../../domain/values.js';
-import type { Interpreter } from '../../../engine/interpreter.js';
-import { minimumOf } from '../../../engine/operators.js';
+import { reachableFrom } from '../../../../support/work-list.ts';
+import type { ErrorRecord } from '../../../domain/errors.ts';
+import { isJoined } from '../../../domain/join.ts';
+import type { Site } from '../../../domain/sites.ts';
+import { Flag, hasFlag, isCallable, nameIn, shapeOf, type Term, type Value } from '../../../domain/values.ts';
+import type { Interpreter } from '../../../engine/interpreter.ts';
+import { minimumOf } from '../../../engine/operators.ts';
 
 /**
  * What one side of a test says about the state that a failure wrote. Either the test does not depend on that
@@ -52,7 +52,11 @@ export class FailureState {
   /** For each failed operation, the values that its paths have written, each with those paths' variants. */
   readonly #byOperation = new Map<Site, Map<Value, bigint>>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   add(errors: readonly ErrorRecord[], value: Value): void {
     for (const { site, mask } of errors.flatMap(({ origins }) => origins)) {

@@ -1,6 +1,6 @@
 /* The possible fates of a producer after an error, and what each means. fates.ts computes them. */
-import type { ErrorOrigin } from '../../../domain/errors.js';
-import type { SilenceReason } from '../../silence-reason.js';
+import type { ErrorOrigin } from '../../../domain/errors.ts';
+import type { SilenceReason } from '../../silence-reason.ts';
 
 interface FateTraits {
   /** The program has closed or replaced the producer, or has ended. */

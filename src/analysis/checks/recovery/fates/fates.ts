@@ -4,34 +4,34 @@
  * here, so that they cannot disagree. The other files of this folder each observe one kind of evidence, and
  * `fateAcrossPaths` combines them. "The fate of a producer" in architecture.md has a worked example.
  */
-import { DoubtReason } from '../../../domain/doubts.js';
-import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.js';
-import { looksLikeProducerRecovery, looksLikeRestart } from '../../../name-guesses/recovery.js';
-import type { Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import { fieldNameOf, isNullish, ownersOf, type Value } from '../../../domain/values.js';
-import { isSubset, without } from '../../../domain/variants.js';
-import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
-import type { Entry, Exit, Interpreter } from '../../../engine/interpreter.js';
-import { refillsOf } from '../../../engine/collections/queues.js';
-import { ignoredExitCodesOf } from '../../../engine/errors/exit-code.js';
-import { reactionsTo } from '../../../engine/errors/reactions.js';
+import { DoubtReason } from '../../../domain/doubts.ts';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.ts';
+import { looksLikeProducerRecovery, looksLikeRestart } from '../../../name-guesses/recovery.ts';
+import type { Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import { fieldNameOf, isNullish, ownersOf, type Value } from '../../../domain/values.ts';
+import { isSubset, without } from '../../../domain/variants.ts';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.ts';
+import type { Entry, Exit, Interpreter } from '../../../engine/interpreter.ts';
+import { refillsOf } from '../../../engine/collections/queues.ts';
+import { ignoredExitCodesOf } from '../../../engine/errors/exit-code.ts';
+import { reactionsTo } from '../../../engine/errors/reactions.ts';
 import {
   errorsWithoutSecondCall,
   STOPPED,
   stoppingCallsOf,
-} from '../../../engine/entry-points/second-call.js';
-import type { IrFunction } from '../../../ir/instructions.js';
-import type { Observer, OperationEvent } from '../../../kafka/events.js';
-import { isOnProducer } from '../../../kafka/errors/error-relations.js';
-import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
-import { callerInBaseClass } from './base-class-callers.js';
-import { CloseWatchers } from './close-watchers.js';
-import { Endings, fateAtExit } from './endings.js';
-import { FailureSignals } from './failure-signals.js';
-import { isKeptAfterCall, isKeptInCall, type Fate, type ExplainedFate } from './fate.js';
-import { Lifetimes } from './lifetimes.js';
-import { isRecoveryInTime, recoversBeforeReuse, variantsWhere } from './next-uses.js';
+} from '../../../engine/entry-points/second-call.ts';
+import type { IrFunction } from '../../../ir/instructions.ts';
+import type { Observer, OperationEvent } from '../../../kafka/events.ts';
+import { isOnProducer } from '../../../kafka/errors/error-relations.ts';
+import { silenceReasonAt, type SilenceReason } from '../../silence-reason.ts';
+import { callerInBaseClass } from './base-class-callers.ts';
+import { CloseWatchers } from './close-watchers.ts';
+import { Endings, fateAtExit } from './endings.ts';
+import { FailureSignals } from './failure-signals.ts';
+import { isKeptAfterCall, isKeptInCall, type Fate, type ExplainedFate } from './fate.ts';
+import { Lifetimes } from './lifetimes.ts';
+import { isRecoveryInTime, recoversBeforeReuse, variantsWhere } from './next-uses.ts';
 import {
   eventsAfter,
   silenceReasonFor,
@@ -39,14 +39,14 @@ import {
   isWriteTested,
   possibleExitAfter,
   recoveryOf,
-} from './path-effects.js';
-import type { Defect } from './producer-defects.js';
-import { ProducerUses, type ProducerUse } from './producer-uses.js';
-import { ReadinessFlags } from './readiness-flags.js';
-import { Reconnects } from './reconnects.js';
-import { RefusedAborts } from './refused-aborts.js';
-import { recoveringTaskCallerIn } from './task-callers.js';
-import { UnseenEffects } from './unseen-effects.js';
+} from './path-effects.ts';
+import type { Defect } from './producer-defects.ts';
+import { ProducerUses, type ProducerUse } from './producer-uses.ts';
+import { ReadinessFlags } from './readiness-flags.ts';
+import { Reconnects } from './reconnects.ts';
+import { RefusedAborts } from './refused-aborts.ts';
+import { recoveringTaskCallerIn } from './task-callers.ts';
+import { UnseenEffects } from './unseen-effects.ts';
 
 /** The generator in `for await (const producer of producers())`. It is not executed, and may recover. */
 function generatorOf(producer: Value): IrFunction | undefined {
@@ -93,7 +93,10 @@ export class Fates {
   /** This one gets the events of the second call too. */
   readonly observerOfBothCalls: Observer;
 
-  constructor(private readonly interpreter: Interpreter) {
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
     this.refusals = new RefusedAborts(interpreter, (error, origin) => this.isRecoverySeen(error, origin));
     this.#uses = new ProducerUses(interpreter);
     this.#signals = new FailureSignals(interpreter);

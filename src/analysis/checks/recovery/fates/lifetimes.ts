@@ -2,18 +2,18 @@
  * Tells whether a call can follow the one that has failed, and whether its producer outlives it. A broken
  * producer that nobody uses again needs no recovery, so endings.ts and kept-errors.ts ask here first.
  */
-import type { ErrorRecord } from '../../../domain/errors.js';
-import { contentsOf } from '../../../domain/heap.js';
-import type { Value } from '../../../domain/values.js';
-import { functionsIn } from '../../../engine/calls/reached-code.js';
-import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
-import { isArgument } from '../../../engine/entry-points/invoke.js';
-import { STOPPED } from '../../../engine/entry-points/second-call.js';
-import { survivesRejections } from '../../../engine/errors/unhandled-rejections.js';
-import type { Exit, Interpreter, Invocation } from '../../../engine/interpreter.js';
-import type { IrFunction } from '../../../ir/instructions.js';
-import type { Creation, Observer, OperationEvent } from '../../../kafka/events.js';
-import { exportedBy, outliving } from '../../queries/exits.js';
+import type { ErrorRecord } from '../../../domain/errors.ts';
+import { contentsOf } from '../../../domain/heap.ts';
+import type { Value } from '../../../domain/values.ts';
+import { functionsIn } from '../../../engine/calls/reached-code.ts';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.ts';
+import { isArgument } from '../../../engine/entry-points/invoke.ts';
+import { STOPPED } from '../../../engine/entry-points/second-call.ts';
+import { survivesRejections } from '../../../engine/errors/unhandled-rejections.ts';
+import type { Exit, Interpreter, Invocation } from '../../../engine/interpreter.ts';
+import type { IrFunction } from '../../../ir/instructions.ts';
+import type { Creation, Observer, OperationEvent } from '../../../kafka/events.ts';
+import { exportedBy, outliving } from '../../queries/exits.ts';
 
 export class Lifetimes implements Observer {
   /**
@@ -26,7 +26,11 @@ export class Lifetimes implements Observer {
   /** For each method of an object such as `new Writable({ write })`, the route that constructs the object. */
   readonly #methodMakers = new Map<IrFunction, IrFunction>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   readonly created = ({ created }: Creation): void => {
     this.#makers.set(created, this.interpreter.isValuesOnly ? undefined : this.interpreter.coverage.current);

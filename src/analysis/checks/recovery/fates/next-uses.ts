@@ -13,10 +13,10 @@
  * - With `if (failures >= 5)` and `failures++`, the calls before that limit get the broken producer. The
  *   answer is `no`, as it is without any test.
  */
-import type { ErrorRecord, ErrorOrigin } from '../../../domain/errors.js';
-import { includesBranch, type RecoveryBranch } from '../../../domain/recovery-branches.js';
-import { isSubset } from '../../../domain/variants.js';
-import type { ProducerUse } from './producer-uses.js';
+import type { ErrorRecord, ErrorOrigin } from '../../../domain/errors.ts';
+import { includesBranch, type RecoveryBranch } from '../../../domain/recovery-branches.ts';
+import { isSubset } from '../../../domain/variants.ts';
+import type { ProducerUse } from './producer-uses.ts';
 
 /** The error variants, as a bit set, of the uses that pass a test. */
 export const variantsWhere = (uses: readonly ProducerUse[], test: (use: ProducerUse) => boolean): bigint =>

@@ -3,21 +3,21 @@
  * fates.ts combines these answers with those about other paths. A reaction is an effect that only a failure
  * leads to: an unknown call, a shared write or a returned value.
  */
-import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.js';
-import { contentsOf } from '../../../domain/heap.js';
-import { sharedAddresses } from '../../../domain/reachability.js';
-import type { Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import { constantTextOf, isNullish, ownersOf, untyped, fieldNameOf } from '../../../domain/values.js';
-import { observersOf } from '../../../engine/calls/observers.js';
-import { emissionAt, isRecoveredByListener } from '../../../engine/calls/recovering-listeners.js';
-import { isOnRequest } from '../../../engine/entry-points/invoke.js';
-import type { Interpreter } from '../../../engine/interpreter.js';
-import { reactionsTo } from '../../../engine/errors/reactions.js';
-import { mayBeTested } from '../../../ir/uses.js';
-import { listenersOf } from '../../../models/events.js';
-import { silenceReasonAt, type SilenceReason } from '../../silence-reason.js';
-import { waitersOf } from '../../../models/promises.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin, type Reaction } from '../../../domain/errors.ts';
+import { contentsOf } from '../../../domain/heap.ts';
+import { sharedAddresses } from '../../../domain/reachability.ts';
+import type { Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import { constantTextOf, isNullish, ownersOf, untyped, fieldNameOf } from '../../../domain/values.ts';
+import { observersOf } from '../../../engine/calls/observers.ts';
+import { emissionAt, isRecoveredByListener } from '../../../engine/calls/recovering-listeners.ts';
+import { isOnRequest } from '../../../engine/entry-points/invoke.ts';
+import type { Interpreter } from '../../../engine/interpreter.ts';
+import { reactionsTo } from '../../../engine/errors/reactions.ts';
+import { mayBeTested } from '../../../ir/uses.ts';
+import { listenersOf } from '../../../models/events.ts';
+import { silenceReasonAt, type SilenceReason } from '../../silence-reason.ts';
+import { waitersOf } from '../../../models/promises.ts';
 
 /**
  * A call of unknown code in reaction to an error, which may end the process. A call on the request,

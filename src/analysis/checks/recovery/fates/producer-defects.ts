@@ -3,18 +3,18 @@
  * failed one. half-recovery.ts reports the defects, unless producer-uses.ts has seen a path complete the
  * recovery.
  */
-import { profileOf } from '../../../../clients/index.js';
-import { has, Status, variantsOf, type ErrorRecord } from '../../../domain/errors.js';
-import { isUninitialised } from '../../../domain/sessions.js';
-import { isWithin } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
-import { survivesRejections } from '../../../engine/errors/unhandled-rejections.js';
-import type { Exit, Interpreter } from '../../../engine/interpreter.js';
-import { STOPPED } from '../../../engine/entry-points/second-call.js';
-import { unknownLocalVariants } from '../../../kafka/errors/effects.js';
-import type { OperationEvent } from '../../../kafka/events.js';
-import { isRenewal } from '../../../kafka/transitions.js';
+import { profileOf } from '../../../../clients/index.ts';
+import { has, Status, variantsOf, type ErrorRecord } from '../../../domain/errors.ts';
+import { isUninitialised } from '../../../domain/sessions.ts';
+import { isWithin } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.ts';
+import { survivesRejections } from '../../../engine/errors/unhandled-rejections.ts';
+import type { Exit, Interpreter } from '../../../engine/interpreter.ts';
+import { STOPPED } from '../../../engine/entry-points/second-call.ts';
+import { unknownLocalVariants } from '../../../kafka/errors/effects.ts';
+import type { OperationEvent } from '../../../kafka/events.ts';
+import { isRenewal } from '../../../kafka/transitions.ts';
 
 /**
  * - `closed`: the failed producer is closed, and used again.

@@ -3,27 +3,27 @@
  * next call. For that, the engine calls an entry point a second time from the state that a failure has left.
  * next-uses.ts compares the recorded uses, and its header has an example.
  */
-import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.js';
-import { withBranch, type RecoveryBranch } from '../../../domain/recovery-branches.js';
-import { reachable } from '../../../domain/reachability.js';
-import type { Site } from '../../../domain/sites.js';
-import { newMark, type State } from '../../../domain/state.js';
-import { Flag, hasFlag, untyped, type Value } from '../../../domain/values.js';
-import { overlap } from '../../../domain/variants.js';
-import { isOnRequest } from '../../../engine/entry-points/invoke.js';
-import type { Exit, Interpreter } from '../../../engine/interpreter.js';
+import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../../domain/errors.ts';
+import { withBranch, type RecoveryBranch } from '../../../domain/recovery-branches.ts';
+import { reachable } from '../../../domain/reachability.ts';
+import type { Site } from '../../../domain/sites.ts';
+import { newMark, type State } from '../../../domain/state.ts';
+import { Flag, hasFlag, untyped, type Value } from '../../../domain/values.ts';
+import { overlap } from '../../../domain/variants.ts';
+import { isOnRequest } from '../../../engine/entry-points/invoke.ts';
+import type { Exit, Interpreter } from '../../../engine/interpreter.ts';
 import {
   WROTE_FAILURE_STATE,
   STOPPED,
   STOPPED_BY_FAILURE,
-} from '../../../engine/entry-points/second-call.js';
-import { mayReact } from '../../../engine/calls/relevant-calls.js';
-import type { Observer, OperationEvent } from '../../../kafka/events.js';
-import { isRenewal, isRenewalByOwner } from '../../../kafka/transitions.js';
-import { isModelCode } from '../../../project/project.js';
-import { FailureState } from './failure-state.js';
-import { completesRecovery, isGivingUp, mayBeRefusal } from './producer-defects.js';
-import { producerKeyOf } from '../../queries/report-sites.js';
+} from '../../../engine/entry-points/second-call.ts';
+import { mayReact } from '../../../engine/calls/relevant-calls.ts';
+import type { Observer, OperationEvent } from '../../../kafka/events.ts';
+import { isRenewal, isRenewalByOwner } from '../../../kafka/transitions.ts';
+import { isModelCode } from '../../../project/project.ts';
+import { FailureState } from './failure-state.ts';
+import { completesRecovery, isGivingUp, mayBeRefusal } from './producer-defects.ts';
+import { producerKeyOf } from '../../queries/report-sites.ts';
 
 /** Something that the failure wrote has decided a test, as `failures > 0` is decided after `failures++`. */
 const READS_FAILURE_STATE = newMark();
@@ -59,7 +59,10 @@ export class ProducerUses {
   /** While a second call runs, the errors with which the first call ended. */
   #errorsOfFirstCall: readonly ErrorRecord[] = [];
 
-  constructor(private readonly interpreter: Interpreter) {
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
     this.#failureState = new FailureState(interpreter);
   }
 

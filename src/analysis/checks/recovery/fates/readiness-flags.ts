@@ -7,14 +7,14 @@
  *   await producer.connect();
  *   isHealthy = true;
  */
-import type { ErrorOrigin } from '../../../domain/errors.js';
-import { entrySiteOf, type Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import { acquisitionSiteOf, type Value } from '../../../domain/values.js';
-import type { Interpreter } from '../../../engine/interpreter.js';
-import type { Observer } from '../../../kafka/events.js';
-import { isBefore } from '../../queries/report-sites.js';
-import { isWriteTested } from './path-effects.js';
+import type { ErrorOrigin } from '../../../domain/errors.ts';
+import { entrySiteOf, type Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import { acquisitionSiteOf, type Value } from '../../../domain/values.ts';
+import type { Interpreter } from '../../../engine/interpreter.ts';
+import type { Observer } from '../../../kafka/events.ts';
+import { isBefore } from '../../queries/report-sites.ts';
+import { isWriteTested } from './path-effects.ts';
 
 /** Its answers are final once all entry points have run. */
 export class ReadinessFlags implements Observer {
@@ -23,7 +23,11 @@ export class ReadinessFlags implements Observer {
   /** For each failed operation, the stores on its paths. */
   readonly #afterFailure = new Map<Site, Set<Site>>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   readonly storedShared = ({ isOnSuccessPath, sessions, errors }: State, value: Value, store: Site): void => {
     if (value.kind !== 'constant' || sessions.some(({ begin }) => begin)) return;

@@ -7,13 +7,13 @@
  *     try { await transact(record); } catch { ... } finally { await producer.disconnect(); }
  *   }
  */
-import { profileOf } from '../../../../clients/index.js';
-import { has, Status, type ErrorRecord } from '../../../domain/errors.js';
-import { entrySiteOf, type Site } from '../../../domain/sites.js';
-import { creationSiteOf, type Value } from '../../../domain/values.js';
-import type { Interpreter } from '../../../engine/interpreter.js';
-import type { Location } from '../../../ir/instructions.js';
-import type { ClientCall } from '../../../kafka/events.js';
+import { profileOf } from '../../../../clients/index.ts';
+import { has, Status, type ErrorRecord } from '../../../domain/errors.ts';
+import { entrySiteOf, type Site } from '../../../domain/sites.ts';
+import { creationSiteOf, type Value } from '../../../domain/values.ts';
+import type { Interpreter } from '../../../engine/interpreter.ts';
+import type { Location } from '../../../ir/instructions.ts';
+import type { ClientCall } from '../../../kafka/events.ts';
 
 export class Reconnects {
   /** For each exported entry point, the producers that it connects and has not created. */
@@ -21,7 +21,11 @@ export class Reconnects {
   /** The connects that a route or the top level reaches. Their paths show whether another call follows. */
   readonly #connectsWithKnownCallers = new Set<Location>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   readonly called = ({ name, client, producer, invocation: { site, state } }: ClientCall): void => {
     // Only a client that initialises its producer at the first begin keeps the failure across a reconnect.

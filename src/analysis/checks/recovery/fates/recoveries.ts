@@ -13,18 +13,18 @@ import {
   type ErrorRecord,
   type ErrorOrigin,
   type Reaction,
-} from '../../../domain/errors.js';
-import { isWithin, type Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import { isOnRequest } from '../../../engine/entry-points/invoke.js';
-import type { Interpreter } from '../../../engine/interpreter.js';
-import { reactionsTo } from '../../../engine/errors/reactions.js';
-import { STOPPED } from '../../../engine/entry-points/second-call.js';
-import type { Observer } from '../../../kafka/events.js';
-import type { SilenceReason } from '../../silence-reason.js';
-import { eventsAfter, silenceReasonFor, recoveryOf } from './path-effects.js';
-import { isModelCode } from '../../../project/project.js';
-import { soleError } from '../../queries/sole-error.js';
+} from '../../../domain/errors.ts';
+import { isWithin, type Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import { isOnRequest } from '../../../engine/entry-points/invoke.ts';
+import type { Interpreter } from '../../../engine/interpreter.ts';
+import { reactionsTo } from '../../../engine/errors/reactions.ts';
+import { STOPPED } from '../../../engine/entry-points/second-call.ts';
+import type { Observer } from '../../../kafka/events.ts';
+import type { SilenceReason } from '../../silence-reason.ts';
+import { eventsAfter, silenceReasonFor, recoveryOf } from './path-effects.ts';
+import { isModelCode } from '../../../project/project.ts';
+import { soleError } from '../../queries/sole-error.ts';
 
 export interface Recovery {
   readonly handler: Site;
@@ -74,7 +74,11 @@ export class Recoveries {
   /** The owner of each transaction's recovery, by its begin. */
   readonly owners = new Map<Site | undefined, Owner>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   /** Only the user's handlers can be owners. Of several, one that contains the replacement is preferred. */
   #addOwner(error: ErrorRecord, origin: ErrorOrigin, site: Site): void {

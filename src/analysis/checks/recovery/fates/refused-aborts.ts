@@ -11,16 +11,16 @@ import {
   type ErrorOrigin,
   type ErrorRecord,
   type Reaction,
-} from '../../../domain/errors.js';
-import { isWithin, type Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import { overlap } from '../../../domain/variants.js';
-import { errorsIn } from '../../../engine/errors/error-flow.js';
-import { reactionsTo } from '../../../engine/errors/reactions.js';
-import type { Exit, Interpreter } from '../../../engine/interpreter.js';
-import type { Observer } from '../../../kafka/events.js';
-import { isGuarded } from '../../queries/sole-error.js';
-import { isUnusedEffect } from './unused-effects.js';
+} from '../../../domain/errors.ts';
+import { isWithin, type Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import { overlap } from '../../../domain/variants.ts';
+import { errorsIn } from '../../../engine/errors/error-flow.ts';
+import { reactionsTo } from '../../../engine/errors/reactions.ts';
+import type { Exit, Interpreter } from '../../../engine/interpreter.ts';
+import type { Observer } from '../../../kafka/events.ts';
+import { isGuarded } from '../../queries/sole-error.ts';
+import { isUnusedEffect } from './unused-effects.ts';
 
 /** A path from a refused abort to the end of its entry point, or to the next begin. */
 export interface Refusal {
@@ -39,10 +39,16 @@ export class RefusedAborts implements Observer {
   /** For each abort, the errors of the paths on which it has succeeded. */
   readonly #aborted = new Map<Site | undefined, ErrorOrigin[]>();
 
+  private readonly interpreter: Interpreter;
+  private readonly isRecoverySeen: (error: ErrorRecord, origin: ErrorOrigin) => boolean;
+
   constructor(
-    private readonly interpreter: Interpreter,
-    private readonly isRecoverySeen: (error: ErrorRecord, origin: ErrorOrigin) => boolean,
-  ) {}
+    interpreter: Interpreter,
+    isRecoverySeen: (error: ErrorRecord, origin: ErrorOrigin) => boolean,
+  ) {
+    this.interpreter = interpreter;
+    this.isRecoverySeen = isRecoverySeen;
+  }
 
   #note({ errors }: State, exit: Exit | undefined): void {
     const abortError = errors.find(({ table }) => table?.operation === 'abort');

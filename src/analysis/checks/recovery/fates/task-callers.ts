@@ -6,12 +6,12 @@
  *   const tasks = queue(transact, 1);
  *   tasks.error(() => renew());
  */
-import { oncePer } from '../../../../support/memoize.js';
-import { encloses } from '../../../domain/sites.js';
-import type { IrFunction, IrModule } from '../../../ir/instructions.js';
-import { allInstructionsOf, calleeNameOf, instructionsOf } from '../../../ir/uses.js';
-import { relevanceOf } from '../../../selection/relevance.js';
-import { STOPPING_METHODS } from '../../../domain/stopping-methods.js';
+import { oncePer } from '../../../../support/memoize.ts';
+import { encloses } from '../../../domain/sites.ts';
+import type { IrFunction, IrModule } from '../../../ir/instructions.ts';
+import { allInstructionsOf, calleeNameOf, instructionsOf } from '../../../ir/uses.ts';
+import { relevanceOf } from '../../../selection/relevance.ts';
+import { STOPPING_METHODS } from '../../../domain/stopping-methods.ts';
 
 /** The names of the calls that add a task to a queue. */
 const ADDING: readonly string[] = ['push', 'pushAsync', 'unshift', 'unshiftAsync'];

@@ -6,29 +6,29 @@
  *   callback(error);       // tells the caller, as a rethrow does
  *   tracker.submit(error); // may lead to a recovery, like `isHealthy = false`, so a warning names it
  */
-import type { ErrorOrigin, Reaction } from '../../../domain/errors.js';
-import { loggingNamedBy } from '../../../name-guesses/logging.js';
-import { recoveryNamedBy } from '../../../name-guesses/recovery.js';
+import type { ErrorOrigin, Reaction } from '../../../domain/errors.ts';
+import { loggingNamedBy } from '../../../name-guesses/logging.ts';
+import { recoveryNamedBy } from '../../../name-guesses/recovery.ts';
 import {
   looksLikeAnswer,
   looksLikeResponse,
   looksLikeResponseClass,
-} from '../../../name-guesses/responses.js';
-import type { Site } from '../../../domain/sites.js';
-import type { State } from '../../../domain/state.js';
-import { libraryNameOf, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.js';
-import { overlap } from '../../../domain/variants.js';
-import { pathOfTerm } from '../../../engine/calls/calls.js';
-import { writtenPath } from '../../../engine/calls/logger-calls.js';
-import { concernsOnlyConsumer } from '../../../kafka/consumers/polled-consumers.js';
-import { behaviourOf } from '../../../engine/entry-points/entry-kinds.js';
-import { isOnRequest } from '../../../engine/entry-points/invoke.js';
-import type { Interpreter, Invocation } from '../../../engine/interpreter.js';
-import { reactionsTo } from '../../../engine/errors/reactions.js';
-import { instructionsOf, isCalledForEffect } from '../../../ir/uses.js';
-import type { Observer } from '../../../kafka/events.js';
-import { functionAround } from '../../queries/report-sites.js';
-import { isWriteTested } from './path-effects.js';
+} from '../../../name-guesses/responses.ts';
+import type { Site } from '../../../domain/sites.ts';
+import type { State } from '../../../domain/state.ts';
+import { libraryNameOf, nameIn, ownersOf, untyped, type Value } from '../../../domain/values.ts';
+import { overlap } from '../../../domain/variants.ts';
+import { pathOfTerm } from '../../../engine/calls/calls.ts';
+import { writtenPath } from '../../../engine/calls/logger-calls.ts';
+import { concernsOnlyConsumer } from '../../../kafka/consumers/polled-consumers.ts';
+import { behaviourOf } from '../../../engine/entry-points/entry-kinds.ts';
+import { isOnRequest } from '../../../engine/entry-points/invoke.ts';
+import type { Interpreter, Invocation } from '../../../engine/interpreter.ts';
+import { reactionsTo } from '../../../engine/errors/reactions.ts';
+import { instructionsOf, isCalledForEffect } from '../../../ir/uses.ts';
+import type { Observer } from '../../../kafka/events.ts';
+import { functionAround } from '../../queries/report-sites.ts';
+import { isWriteTested } from './path-effects.ts';
 
 /** Whether unknown code has made a function from the caller's callback, as `once(callback)` does. */
 const wrapsCallback = (callee: Value): boolean =>
@@ -94,7 +94,11 @@ export class UnseenEffects {
   /** The writes to a request's own objects, such as `ctx.body = text` and `res.statusCode = 500`. */
   readonly #requestWrites = new Set<Site>();
 
-  constructor(private readonly interpreter: Interpreter) {}
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   #noteUnexplained({ errors, isOnSuccessPath }: State, site: Site): void {
     if (isOnSuccessPath) this.#onSuccessPath.add(site);

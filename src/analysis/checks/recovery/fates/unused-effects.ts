@@ -4,11 +4,11 @@
  *   this.onError?.(error);        // no code sets `onError`
  *   this.lastAbortError = error;  // no code reads `lastAbortError`
  */
-import type { Site } from '../../../domain/sites.js';
-import type { Interpreter } from '../../../engine/interpreter.js';
-import type { IrModule } from '../../../ir/instructions.js';
-import { accessedName, calleeNameOf, instructionsOf } from '../../../ir/uses.js';
-import { constantKeyOf, find, nodesOf, type Node } from '../../../project/references.js';
+import type { Site } from '../../../domain/sites.ts';
+import type { Interpreter } from '../../../engine/interpreter.ts';
+import type { IrModule } from '../../../ir/instructions.ts';
+import { accessedName, calleeNameOf, instructionsOf } from '../../../ir/uses.ts';
+import { constantKeyOf, find, nodesOf, type Node } from '../../../project/references.ts';
 
 /** Whether a module assigns a field, or has it in an object literal or a class. */
 const defines = (module: IrModule, name: string): boolean =>

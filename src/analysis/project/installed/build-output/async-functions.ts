@@ -1,5 +1,5 @@
 /* Restores `async`, `await` and `for await`. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.ts';
 import {
   argumentsOf,
   declaredBy,
@@ -12,7 +12,7 @@ import {
   variable,
   type AstNode,
   type NodeRewrite,
-} from './nodes.js';
+} from './nodes.ts';
 
 /**
  * Turns a generator function into the `async` function that it was compiled from. Undefined for any other

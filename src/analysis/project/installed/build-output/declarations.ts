@@ -1,7 +1,7 @@
 /*
  * Restores the top-level declarations that compilers turn into calls: enums, and the modules inside a bundle.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.ts';
 import {
   argumentsOf,
   declaredBy,
@@ -12,7 +12,7 @@ import {
   propertiesOf,
   variable,
   type AstNode,
-} from './nodes.js';
+} from './nodes.ts';
 
 /** The properties that `Code["A"] = "a"` or `Code[Code["A"] = 0] = "A"` defines; none for other code. */
 function enumProperties(node: AstNode | undefined, owner: string | undefined): AstNode[] {

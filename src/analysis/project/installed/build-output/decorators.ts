@@ -2,10 +2,10 @@
  * Puts the decorators of methods and fields back on them. As in source code, a class's decorator is taken to
  * return the class.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
-import type { ClassNode } from '../../../../support/syntax/node-kinds.js';
-import { staticName } from '../../../../support/syntax/static-name.js';
-import { helperOf } from './helper-names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.ts';
+import type { ClassNode } from '../../../../support/syntax/node-kinds.ts';
+import { staticName } from '../../../../support/syntax/static-name.ts';
+import { helperOf } from './helper-names.ts';
 import {
   argumentsOf,
   identifier,
@@ -15,7 +15,7 @@ import {
   rewrite,
   stringOf,
   type AstNode,
-} from './nodes.js';
+} from './nodes.ts';
 
 const elementsOf = (list: AstNode | undefined): AstNode[] =>
   list?.type === T.ArrayExpression ? list.elements.filter((element) => element !== null) : [];

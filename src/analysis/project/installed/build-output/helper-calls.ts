@@ -2,11 +2,11 @@
  * Replaces the calls of the compilers' helpers for fields, spreads and imports with the syntax that they
  * stand for.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
-import { calledMethod, memberName } from '../../../../support/syntax/static-name.js';
-import { requiredSpecifier } from '../../../ir/calls.js';
-import { asAsyncFunction } from './async-functions.js';
-import { helperOf } from './helper-names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.ts';
+import { calledMethod, memberName } from '../../../../support/syntax/static-name.ts';
+import { requiredSpecifier } from '../../../ir/calls.ts';
+import { asAsyncFunction } from './async-functions.ts';
+import { helperOf } from './helper-names.ts';
 import {
   argumentsOf,
   assignment,
@@ -20,7 +20,7 @@ import {
   stringOf,
   type AstNode,
   type NodeRewrite,
-} from './nodes.js';
+} from './nodes.ts';
 
 /** A private field is compiled to a WeakMap, whose name now serves as the field's. */
 function privateField(at: AstNode, first: AstNode, second: AstNode): AstNode {

@@ -2,8 +2,8 @@
  * Tells which of the compilers' helpers a node calls. A helper that is not named here is executed, or else
  * reported as unread.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
-import { lastNameOf } from '../../../../support/syntax/static-name.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.ts';
+import { lastNameOf } from '../../../../support/syntax/static-name.ts';
 
 /**
  * The helpers of SWC, Babel, Oxc and Rollup, in lower case without underscores, and the helper of tsc or

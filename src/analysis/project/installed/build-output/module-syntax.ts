@@ -1,8 +1,8 @@
 /* Turns the CommonJS that was compiled from an ES module back into `import` and `export` statements. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
-import { calledMethod, memberName, staticName } from '../../../../support/syntax/static-name.js';
-import { requiredSpecifier } from '../../../ir/calls.js';
-import { pathOf } from '../../../ir/names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.ts';
+import { calledMethod, memberName, staticName } from '../../../../support/syntax/static-name.ts';
+import { requiredSpecifier } from '../../../ir/calls.ts';
+import { pathOf } from '../../../ir/names.ts';
 import {
   argumentsOf,
   declaredBy,
@@ -18,7 +18,7 @@ import {
   stringOf,
   variable,
   type AstNode,
-} from './nodes.js';
+} from './nodes.ts';
 
 /**
  * The variable that a compiler makes up for an imported module: `retry_1`, `import_retry` or `_retry`. No
@@ -63,14 +63,16 @@ class ModuleSyntax {
   readonly #exports = new Map<string, AstNode>();
   readonly #declarations: AstNode[] = [];
 
+  private readonly program: TSESTree.Program;
+  private readonly table: string | undefined;
+
   /**
    * @param table - The variable in which esbuild collects the exports. Undefined for tsc, which assigns to
    *   `exports`.
    */
-  constructor(
-    private readonly program: TSESTree.Program,
-    private readonly table: string | undefined,
-  ) {
+  constructor(program: TSESTree.Program, table: string | undefined) {
+    this.program = program;
+    this.table = table;
     rewrite(program, (node) => void this.#taken.add(identifierOf(node)));
   }
 

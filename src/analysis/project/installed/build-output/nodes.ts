@@ -1,7 +1,7 @@
 /* Reads, builds and replaces the nodes of a compiled file's syntax tree. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.js';
-import { isNode } from '../../../../support/syntax/walk.js';
-import { helperOf } from './helper-names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.ts';
+import { isNode } from '../../../../support/syntax/walk.ts';
+import { helperOf } from './helper-names.ts';
 
 export type AstNode = TSESTree.Node;
 

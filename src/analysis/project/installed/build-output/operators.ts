@@ -1,7 +1,7 @@
 /* Restores `?.` and `??`, which the analysis tells apart from a test that the author wrote. */
-import { AST_NODE_TYPES as T } from '../../../../support/syntax/estree.js';
-import { pathOf } from '../../../ir/names.js';
-import { isVoid, identifierOf, nodeAt, type AstNode, type NodeRewrite } from './nodes.js';
+import { AST_NODE_TYPES as T } from '../../../../support/syntax/estree.ts';
+import { pathOf } from '../../../ir/names.ts';
+import { isVoid, identifierOf, nodeAt, type AstNode, type NodeRewrite } from './nodes.ts';
 
 /**
  * The `x` of esbuild's `x == null`, or of tsc's `x === null || x === void 0`; likewise for their negations.

@@ -7,19 +7,19 @@
  * getters, are executed.
  */
 import { basename } from 'node:path';
-import type { TSESTree } from '../../../../support/syntax/estree.js';
+import type { TSESTree } from '../../../../support/syntax/estree.ts';
 import {
   restoreArguments,
   restoreAsync,
   restoreForAwait,
   restoreSelfReplacement,
-} from './async-functions.js';
-import { restoreBundledModules, restoreEnum } from './declarations.js';
-import { restoreDecorators } from './decorators.js';
-import { restoreHelperCall } from './helper-calls.js';
-import { restoreModuleSyntax } from './module-syntax.js';
-import { rewrite } from './nodes.js';
-import { restoreOperator, restoreOptionalCall } from './operators.js';
+} from './async-functions.ts';
+import { restoreBundledModules, restoreEnum } from './declarations.ts';
+import { restoreDecorators } from './decorators.ts';
+import { restoreHelperCall } from './helper-calls.ts';
+import { restoreModuleSyntax } from './module-syntax.ts';
+import { rewrite } from './nodes.ts';
+import { restoreOperator, restoreOptionalCall } from './operators.ts';
 
 const REWRITES = [
   restoreHelperCall,

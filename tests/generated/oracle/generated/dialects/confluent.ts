@@ -1,5 +1,5 @@
-import { REAL } from '../../../../harness/oracle/fakes/error-of.js';
-import type { Dialect } from '../dialect.js';
+import { REAL } from '../../../../harness/oracle/fakes/error-of.ts';
+import type { Dialect } from '../dialect.ts';
 
 /**
  * The KafkaJS API: `transaction()` gives the producer itself, and only an error's code and its class tell

@@ -1,8 +1,8 @@
-import type { Dialect } from '../dialect.js';
-import { confluent } from './confluent.js';
-import { kafkajs } from './kafkajs.js';
-import { platformatic } from './platformatic.js';
-import { rdkafka } from './rdkafka.js';
+import type { Dialect } from '../dialect.ts';
+import { confluent } from './confluent.ts';
+import { kafkajs } from './kafkajs.ts';
+import { platformatic } from './platformatic.ts';
+import { rdkafka } from './rdkafka.ts';
 
 const BY_CLIENT = { kafkajs, confluent, platformatic, rdkafka };
 

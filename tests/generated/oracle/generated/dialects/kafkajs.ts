@@ -1,5 +1,5 @@
-import { REAL } from '../../../../harness/oracle/fakes/error-of.js';
-import type { Dialect } from '../dialect.js';
+import { REAL } from '../../../../harness/oracle/fakes/error-of.ts';
+import type { Dialect } from '../dialect.ts';
 
 export const kafkajs: Dialect = {
   client: 'kafkajs',

@@ -1,5 +1,5 @@
-import { REAL } from '../../../../harness/oracle/fakes/error-of.js';
-import type { Dialect } from '../dialect.js';
+import { REAL } from '../../../../harness/oracle/fakes/error-of.ts';
+import type { Dialect } from '../dialect.ts';
 
 /**
  * Promises are made of the callbacks, and a delivery report ends a send. It is the callback API of

@@ -4,10 +4,10 @@
 import path from 'node:path';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../../src/index.js';
-import { project } from '../../../../harness/temporary-project.js';
-import { afterFirstOffer } from '../../../../harness/offered.js';
-import { FAULTS, harmOf, play, type Fault, type Files } from './play.js';
+import plugin from '../../../../../src/index.ts';
+import { project } from '../../../../harness/temporary-project.ts';
+import { afterFirstOffer } from '../../../../harness/offered.ts';
+import { FAULTS, harmOf, play, type Fault, type Files } from './play.ts';
 
 const CONFIG: Linter.Config[] = [plugin.configs.strict, { languageOptions: { sourceType: 'commonjs' } }];
 

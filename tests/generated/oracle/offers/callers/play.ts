@@ -1,5 +1,5 @@
 /* Runs a small application on a producer with the Java client's API and states, under one fault. */
-import { plainProgram } from '../../../../harness/oracle/program.js';
+import { plainProgram } from '../../../../harness/oracle/program.ts';
 
 export type Files = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 /* How the generated retries use each client. */
-import type { Dialect } from '../../generated/dialect.js';
-import { dialectOf } from '../../generated/dialects/index.js';
+import type { Dialect } from '../../generated/dialect.ts';
+import { dialectOf } from '../../generated/dialects/index.ts';
 
 export type Mistake = 'resend' | 'second abort' | 'dead branch' | 'no default';
 

@@ -1,8 +1,8 @@
 /* Programs with one of the mistakes that can have an autofix, in the ways in which retries are written. */
 import * as fc from 'fast-check';
-import { Choices } from '../../generated/choices.js';
-import type { GeneratedProgram } from '../../generated/program-text.js';
-import { CLIENTS, type Client, type ClientName, type Mistake } from './clients.js';
+import { Choices } from '../../generated/choices.ts';
+import type { GeneratedProgram } from '../../generated/program-text.ts';
+import { CLIENTS, type Client, type ClientName, type Mistake } from './clients.ts';
 
 /** The places where a statement can be planted. `between attempts` is left out where that code cannot run. */
 export type Slot =

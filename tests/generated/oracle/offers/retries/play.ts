@@ -1,14 +1,14 @@
 /* Runs a generated retry, and lists what it does. */
 import { promisify } from 'node:util';
-import { variantTable } from '../../../../../src/analysis/domain/variants.js';
-import type { Operation } from '../../../../../src/taxonomy/index.js';
-import { errorOf } from '../../../../harness/oracle/fakes/error-of.js';
-import { fakes } from '../../../../harness/oracle/fakes/index.js';
-import { fingerprintOf } from '../../../../harness/oracle/fingerprint.js';
-import type { Program } from '../../../../harness/oracle/program.js';
-import { run, type Running } from '../../../../harness/oracle/run.js';
-import type { Fault, Recorder, Trace } from '../../../../harness/oracle/trace.js';
-import { CLIENTS, WRAPPER, type ClientName } from './clients.js';
+import { variantTable } from '../../../../../src/analysis/domain/variants.ts';
+import type { Operation } from '../../../../../src/taxonomy/index.ts';
+import { errorOf } from '../../../../harness/oracle/fakes/error-of.ts';
+import { fakes } from '../../../../harness/oracle/fakes/index.ts';
+import { fingerprintOf } from '../../../../harness/oracle/fingerprint.ts';
+import type { Program } from '../../../../harness/oracle/program.ts';
+import { run, type Running } from '../../../../harness/oracle/run.ts';
+import type { Fault, Recorder, Trace } from '../../../../harness/oracle/trace.ts';
+import { CLIENTS, WRAPPER, type ClientName } from './clients.ts';
 
 /**
  * A producer with the Java client's API. A call fails if the run injects a fault. It is refused after a

@@ -4,14 +4,14 @@
 
 import { createPatch } from 'diff';
 import { expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../../../harness/thoroughness.js';
-import { compiledProgram, type Program } from '../../../../harness/oracle/program.js';
-import { changesIn } from '../services/changes.js';
-import type { Tier } from '../services/promises.js';
-import { CLIENTS, type ClientName } from './clients.js';
-import { retryPrograms, withExport, withoutExport, type RetryProgram, type Style } from './grammar.js';
-import { play, timeoutsOf } from './play.js';
-import { typeErrorsOf } from './type-errors.js';
+import { IS_EXHAUSTIVE } from '../../../../harness/thoroughness.ts';
+import { compiledProgram, type Program } from '../../../../harness/oracle/program.ts';
+import { changesIn } from '../services/changes.ts';
+import type { Tier } from '../services/promises.ts';
+import { CLIENTS, type ClientName } from './clients.ts';
+import { retryPrograms, withExport, withoutExport, type RetryProgram, type Style } from './grammar.ts';
+import { play, timeoutsOf } from './play.ts';
+import { typeErrorsOf } from './type-errors.ts';
 
 const SCALE = IS_EXHAUSTIVE ? 10 : 1;
 const NAMES = Object.keys(CLIENTS) as ClientName[];

@@ -1,10 +1,10 @@
 /* The changes that `check` offers for services. Unlike ESLint's messages, its output has their tiers. */
 import path from 'node:path';
-import type { CheckResult } from '../../../../../src/cli/check/result.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import type { Service } from './grammar.js';
-import type { Tier } from './promises.js';
+import type { CheckResult } from '../../../../../src/cli/check/result.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import type { Service } from './grammar.ts';
+import type { Tier } from './promises.ts';
 
 export interface Change {
   readonly tier: Tier;

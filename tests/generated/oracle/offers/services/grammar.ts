@@ -3,7 +3,7 @@
  * author's own recovery.
  */
 import * as fc from 'fast-check';
-import { Choices } from '../../generated/choices.js';
+import { Choices } from '../../generated/choices.ts';
 
 export type Entry = 'function' | 'route' | 'queue' | 'batch' | 'consumer';
 

@@ -1,13 +1,13 @@
 /* Runs a service through a scenario, under a supervisor that restarts it unless it has a successor. */
-import { onceByKey } from '../../../../../src/support/memoize.js';
-import type { BackEnd } from '../../../../harness/oracle/back-end.js';
-import { REAL } from '../../../../harness/oracle/fakes/error-of.js';
-import { isReadAgain } from '../../../../harness/oracle/fakes/kafkajs.js';
-import { plainProgram, type Program } from '../../../../harness/oracle/program.js';
-import { run } from '../../../../harness/oracle/run.js';
-import { RECOVERY, type Service } from './grammar.js';
-import type { Scenario, Step } from './scenarios.js';
-import { REBALANCE_IN_PROGRESS, World } from './world.js';
+import { onceByKey } from '../../../../../src/support/memoize.ts';
+import type { BackEnd } from '../../../../harness/oracle/back-end.ts';
+import { REAL } from '../../../../harness/oracle/fakes/error-of.ts';
+import { isReadAgain } from '../../../../harness/oracle/fakes/kafkajs.ts';
+import { plainProgram, type Program } from '../../../../harness/oracle/program.ts';
+import { run } from '../../../../harness/oracle/run.ts';
+import { RECOVERY, type Service } from './grammar.ts';
+import type { Scenario, Step } from './scenarios.ts';
+import { REBALANCE_IN_PROGRESS, World } from './world.ts';
 
 /** What the sender of one input is told. */
 export interface Answer {
@@ -70,11 +70,15 @@ class Play {
   #next = 0;
   #hasExited = (): boolean => false;
 
-  constructor(
-    private readonly service: Service,
-    private readonly steps: readonly Step[],
-    private readonly exitsOnRejection: boolean,
-  ) {}
+  private readonly service: Service;
+  private readonly steps: readonly Step[];
+  private readonly exitsOnRejection: boolean;
+
+  constructor(service: Service, steps: readonly Step[], exitsOnRejection: boolean) {
+    this.service = service;
+    this.steps = steps;
+    this.exitsOnRejection = exitsOnRejection;
+  }
 
   async result(): Promise<Result> {
     const world = this.#world;

@@ -1,7 +1,7 @@
 /* Changes that are harmful on purpose, to show that the comparison sees each harm. */
 import { expect, it } from 'vitest';
-import { RECOVERY, type Service } from './grammar.js';
-import { breachesOf, type Harm, type Tier } from './promises.js';
+import { RECOVERY, type Service } from './grammar.ts';
+import { breachesOf, type Harm, type Tier } from './promises.ts';
 
 const serviceWith = (handler: string, topic = 'orders'): Service => ({
   entry: 'function',

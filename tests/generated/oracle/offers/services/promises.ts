@@ -1,8 +1,8 @@
 /* Holds a change to the promise of its tier, by comparing two runs of each scenario. */
-import { oncePer } from '../../../../../src/support/memoize.js';
-import type { Service } from './grammar.js';
-import { play, type Answer, type Result } from './play.js';
-import { scenariosFor, type Scenario } from './scenarios.js';
+import { oncePer } from '../../../../../src/support/memoize.ts';
+import type { Service } from './grammar.ts';
+import { play, type Answer, type Result } from './play.ts';
+import { scenariosFor, type Scenario } from './scenarios.ts';
 
 export type Tier = 'autofix' | 'complete' | 'partial';
 

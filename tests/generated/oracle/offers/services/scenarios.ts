@@ -1,5 +1,5 @@
 /* What happens to a service. Each step is a call, or a record for a consumer. */
-import type { Entry } from './grammar.js';
+import type { Entry } from './grammar.ts';
 
 export type Operation = 'begin' | 'send' | 'sendOffsets' | 'commit' | 'abort';
 

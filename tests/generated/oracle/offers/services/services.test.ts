@@ -6,11 +6,11 @@
 import { inspect } from 'node:util';
 import { createPatch } from 'diff';
 import { expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../../../harness/thoroughness.js';
-import { changesIn, type Change } from './changes.js';
-import { generatedServices, withDeadBranch } from './grammar.js';
-import { play } from './play.js';
-import { breachesOf, type Breach } from './promises.js';
+import { IS_EXHAUSTIVE } from '../../../../harness/thoroughness.ts';
+import { changesIn, type Change } from './changes.ts';
+import { generatedServices, withDeadBranch } from './grammar.ts';
+import { play } from './play.ts';
+import { breachesOf, type Breach } from './promises.ts';
 
 const { SEED = 2, RUNS = IS_EXHAUSTIVE ? 1500 : 100 } = process.env;
 const GENERATED = await generatedServices(Number(RUNS), Number(SEED));

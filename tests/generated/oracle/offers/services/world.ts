@@ -7,8 +7,8 @@ import {
   KafkajsCluster,
   MESSAGE_TOO_LARGE,
   REQUEST_TIMED_OUT,
-} from '../../../../harness/runner/kafkajs-cluster.js';
-import type { Fault, Operation, Step } from './scenarios.js';
+} from '../../../../harness/runner/kafkajs-cluster.ts';
+import type { Fault, Operation, Step } from './scenarios.ts';
 
 export const REBALANCE_IN_PROGRESS = 27;
 const REFUSALS: Partial<Record<Fault, number>> = {

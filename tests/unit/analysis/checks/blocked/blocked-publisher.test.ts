@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { PUBLISHER } from '../../../../harness/publisher-program.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { PUBLISHER } from '../../../../harness/publisher-program.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const RULE = 'no-blocked-publisher';
 const IMPORTS = "import express from 'express'; import { db, supervisor } from 'acme';";

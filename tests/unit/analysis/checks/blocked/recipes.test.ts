@@ -1,8 +1,8 @@
 /* The publisher of each recipe, with and without the line that keeps its queue going. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { blocksUnder } from '../../../../harness/manual/rule-documents.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { blocksUnder } from '../../../../harness/manual/rule-documents.ts';
 
 const CALLERS = {
   'a route': `import express from 'express';

@@ -1,7 +1,7 @@
 /* A library's error callback also gets the errors that the library itself throws. */
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 it.each([
   ['timeout(5000),', []],

@@ -1,5 +1,5 @@
 /* A lock or a database has errors of its own, however its promise reaches the handler. */
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const SET_UP = `${KAFKAJS}
   import { database, withLock, runWithTransaction } from 'infrastructure';

@@ -1,6 +1,6 @@
 /* A test of an error that is never true does not hide a main mistake. */
 import { describe, expect, it } from 'vitest';
-import { lint, rulesIn, messagesOf } from '../../../../harness/lint.js';
+import { lint, rulesIn, messagesOf } from '../../../../harness/lint.ts';
 
 const RESEND = 'no-transactional-send-retry';
 const ABORT = 'no-abortable-handling-around-abort';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { SECOND_ABORT } from '../../../../harness/main-rules.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
-import { messagesOf } from '../../../../harness/lint.js';
+import { SECOND_ABORT } from '../../../../harness/main-rules.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
+import { messagesOf } from '../../../../harness/lint.ts';
 
 const SKIP = 'if (!record.isValid) { await producer.abortTransaction(); return; }';
 const WORK = 'await producer.send(record); await producer.commitTransaction();';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { projectRulesIn } from '../../../../harness/reports.js';
-import { ABORT, HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { projectRulesIn } from '../../../../harness/reports.ts';
+import { ABORT, HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 describe('a retry helper for the commit and the abort', () => {
   itTellsApart(

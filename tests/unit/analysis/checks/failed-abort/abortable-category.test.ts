@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const lint = (code: string, file: string) => new TestProject({ [file]: code }).messages(file);
 

@@ -1,9 +1,9 @@
 // Helpers that only abort, and the Java client's API with callbacks.
 
 import { expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { RESEND, SECOND_ABORT, SWALLOWED } from '../../../../harness/main-rules.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { lint, messagesOf } from '../../../../harness/lint.ts';
+import { RESEND, SECOND_ABORT, SWALLOWED } from '../../../../harness/main-rules.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 itTellsApart(SECOND_ABORT, [
   twins(

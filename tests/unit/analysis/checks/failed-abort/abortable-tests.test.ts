@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { confluent, rdkafka } from '../../../../harness/client-preludes.js';
-import { PROMISIFIED_RDKAFKA } from '../../../../harness/programs/librdkafka.js';
-import { fixesAndSuggestionsOf, messageTextsOf, projectRulesIn } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { confluent, rdkafka } from '../../../../harness/client-preludes.ts';
+import { PROMISIFIED_RDKAFKA } from '../../../../harness/programs/librdkafka.ts';
+import { fixesAndSuggestionsOf, messageTextsOf, projectRulesIn } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const UNGUARDED = ['no-unguarded-abort'];
 

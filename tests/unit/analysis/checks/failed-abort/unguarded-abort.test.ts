@@ -1,4 +1,4 @@
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const retrying = (
   thrown: string,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { reportCount } from '../../../../harness/reports.js';
-import { transaction } from '../../../../harness/twins.js';
+import { reportCount } from '../../../../harness/reports.ts';
+import { transaction } from '../../../../harness/twins.ts';
 
 it.each([
   ['', 'sendOffsets', 1],

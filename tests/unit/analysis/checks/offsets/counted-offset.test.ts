@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { confluent, kafkajs } from '../../../../harness/client-preludes.js';
-import { eachBatch, pipelineOffsets, SEND } from '../../../../harness/programs/batches.js';
-import { idsAndMessagesFrom } from '../../../../harness/reports.js';
+import { confluent, kafkajs } from '../../../../harness/client-preludes.ts';
+import { eachBatch, pipelineOffsets, SEND } from '../../../../harness/programs/batches.ts';
+import { idsAndMessagesFrom } from '../../../../harness/reports.ts';
 
 const HELP =
   'Send `String(BigInt(message.offset) + 1n)` as the offset, for the last record of this transaction.';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { pipeline, pipelineOffsets } from '../../../../harness/programs/batches.js';
-import { idsAndMessagesFrom } from '../../../../harness/reports.js';
+import { pipeline, pipelineOffsets } from '../../../../harness/programs/batches.ts';
+import { idsAndMessagesFrom } from '../../../../harness/reports.ts';
 
 const SEND = "await tx.send({ topic: 'out', messages: batch.messages });";
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 const consuming = (value: string, more: string, handler = 'eachMessage'): string => `${KAFKAJS}
 import { render, commitInput } from 'labels';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { messageTextsFrom, reportCount } from '../../../../harness/reports.js';
+import { messageTextsFrom, reportCount } from '../../../../harness/reports.ts';
 
 const RULE = 'require-rewind-after-abort';
 const EXIT =

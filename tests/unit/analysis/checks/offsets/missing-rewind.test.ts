@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 describe('a consumer after an abort', () => {
   itTellsApart('require-rewind-after-abort', [

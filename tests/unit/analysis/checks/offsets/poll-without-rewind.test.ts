@@ -1,7 +1,7 @@
 /* Most programs are KIP-1050's own poll loop, with one mistake at a time. */
 import { describe, expect, it } from 'vitest';
-import { lint, rulesIn } from '../../../../harness/lint.js';
-import { ABORTABLE } from '../../../../harness/programs/java-api.js';
+import { lint, rulesIn } from '../../../../harness/lint.ts';
+import { ABORTABLE } from '../../../../harness/programs/java-api.ts';
 
 const SEEK = 'for (const part of batch.partitions()) reader.seek(part, batch.records(part)[0].offset);';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { KAFKAJS_JOB_PRELUDE } from '../../../../harness/programs/kafkajs.js';
-import { numberedMessagesOf } from '../../../../harness/reports.js';
-import { KAFKAJS } from '../../../../harness/twins.js';
+import { lint, messagesOf } from '../../../../harness/lint.ts';
+import { KAFKAJS_JOB_PRELUDE } from '../../../../harness/programs/kafkajs.ts';
+import { numberedMessagesOf } from '../../../../harness/reports.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const RESOLVE = 'resolveOffset(message.offset); offsets = uncommittedOffsets();';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { platformatic } from '../../../../harness/client-preludes.js';
-import { messagesOf } from '../../../../harness/lint.js';
-import { messageTextsOf } from '../../../../harness/reports.js';
-import { ABORT, HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { platformatic } from '../../../../harness/client-preludes.ts';
+import { messagesOf } from '../../../../harness/lint.ts';
+import { messageTextsOf } from '../../../../harness/reports.ts';
+import { ABORT, HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 describe('a Platformatic consumer that exits after a failure', () => {
   const consuming = (options: string, handler = 'process.exit(1);'): string =>

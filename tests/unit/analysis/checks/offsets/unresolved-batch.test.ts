@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { messageTextsFrom } from '../../../../harness/reports.js';
-import { KAFKAJS } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { messageTextsFrom } from '../../../../harness/reports.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const consuming = (
   setting: string,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { KAFKAJS } from '../../../../harness/twins.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const isReported = (code: string): boolean =>
   rulesIn(`${KAFKAJS} const producer = make(); ${code}`, 'program.ts').includes('no-abort-after-commit');

@@ -1,7 +1,7 @@
 import { describe } from 'vitest';
-import { consumerProgram } from '../../../../harness/consumer-program.js';
-import { fastifyRoute } from '../../../../harness/programs/kafkajs.js';
-import { itTellsApart, twins } from '../../../../harness/twins.js';
+import { consumerProgram } from '../../../../harness/consumer-program.ts';
+import { fastifyRoute } from '../../../../harness/programs/kafkajs.ts';
+import { itTellsApart, twins } from '../../../../harness/twins.ts';
 
 describe('a seek', () => {
   const inHandler = 'await producer.disconnect(); producer = make(); await producer.connect(); throw error;';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { rulesWithSharedProducer } from '../../../../harness/reports.js';
-import { ABORT, KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { rulesWithSharedProducer } from '../../../../harness/reports.ts';
+import { ABORT, KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 describe.each(['./describe.js', './app.js'])('a formatter of errors in %s', (home) => {
   function reportsOn(test: string): string[] {

@@ -1,9 +1,9 @@
 /* What keeps the input of a consumer whose transaction has failed. */
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { messageTextsFrom, reportCount } from '../../../../harness/reports.js';
-import { ABORT, KAFKAJS } from '../../../../harness/twins.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { messageTextsFrom, reportCount } from '../../../../harness/reports.ts';
+import { ABORT, KAFKAJS } from '../../../../harness/twins.ts';
 
 const RULE = 'require-rewind-after-abort';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { messagesOf } from '../../../../harness/lint.js';
-import { returningInTry } from '../../../../harness/programs/kafkajs.js';
+import { messagesOf } from '../../../../harness/lint.ts';
+import { returningInTry } from '../../../../harness/programs/kafkajs.ts';
 
 it('suggests the missing await, and does not apply it', () => {
   const code = returningInTry('await renew(); throw error;')('write(messages)');

@@ -1,8 +1,8 @@
 /* A recovery is judged by the producer that the next call or iteration gets. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { offersOf } from '../../../../harness/offered.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { offersOf } from '../../../../harness/offered.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const CALLERS = {
   route: "express().post('/', async (req, res) => { await limit(() => publish(req.body)); res.end(); });",

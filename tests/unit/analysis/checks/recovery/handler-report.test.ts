@@ -1,11 +1,11 @@
 /* A handler that ends an unknown error before the next transaction is an error if it does no more. */
 import type { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../../src/index.js';
-import { MAIN_RULES, SWALLOWED } from '../../../../harness/main-rules.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
-import { messagesOf } from '../../../../harness/lint.js';
+import plugin from '../../../../../src/index.ts';
+import { MAIN_RULES, SWALLOWED } from '../../../../harness/main-rules.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
+import { messagesOf } from '../../../../harness/lint.ts';
 
 const REUSE = 'no-defunct-producer-reuse';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { projectRulesIn } from '../../../../harness/reports.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { projectRulesIn } from '../../../../harness/reports.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 describe('in other files', () => {
   const route = (before: string, body: string) => `import express from 'express';

@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
-import { exportedFunction } from '../../../../harness/programs/kafkajs.js';
-import { ABORT, HERE, itTellsApart, transaction, twins } from '../../../../harness/twins.js';
+import { exportedFunction } from '../../../../harness/programs/kafkajs.ts';
+import { ABORT, HERE, itTellsApart, transaction, twins } from '../../../../harness/twins.ts';
 
 const SEND = "tx.send({ topic: 't', messages })";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { blocksUnder, MAIN_RULES_REFERENCE } from '../../../../harness/manual/rule-documents.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { blocksUnder, MAIN_RULES_REFERENCE } from '../../../../harness/manual/rule-documents.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const RULE = 'require-application-recoverable-path';
 

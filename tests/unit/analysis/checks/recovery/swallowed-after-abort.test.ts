@@ -1,7 +1,7 @@
 /* With librdkafka, a successful abort shows that the producer works. It does not keep the records. */
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { fixesAndSuggestionsOf, messageTextsOf } from '../../../../harness/reports.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { fixesAndSuggestionsOf, messageTextsOf } from '../../../../harness/reports.ts';
 
 const RULE = 'require-application-recoverable-path';
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { javaTransaction, mainRulesIn, SWALLOWED } from '../../../../harness/main-rules.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
-import { checked } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
-import { messagesOf } from '../../../../harness/lint.js';
+import { javaTransaction, mainRulesIn, SWALLOWED } from '../../../../harness/main-rules.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
+import { checked } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
+import { messagesOf } from '../../../../harness/lint.ts';
 
 const LISTING = 'if (e instanceof ProducerFencedException) throw e; return false;';
 

@@ -1,7 +1,7 @@
 /* More cases are in swallowed-statuses.test.ts, and with the rule in tests/unit/rules. */
 import { describe } from 'vitest';
-import { SERVICE_PRELUDE } from '../../../../harness/programs/kafkajs.js';
-import { HERE, itTellsApart, transaction, twins } from '../../../../harness/twins.js';
+import { SERVICE_PRELUDE } from '../../../../harness/programs/kafkajs.ts';
+import { HERE, itTellsApart, transaction, twins } from '../../../../harness/twins.ts';
 
 describe("a package's function", () => {
   const program = (call: string) => `${SERVICE_PRELUDE}

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { RENEWABLE_PRODUCER, returningInTry } from '../../../../harness/programs/kafkajs.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { RENEWABLE_PRODUCER, returningInTry } from '../../../../harness/programs/kafkajs.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const RULE = 'require-application-recoverable-path';
 

@@ -1,7 +1,7 @@
 /* A source of records that keeps its position as a group's offset, inside the transaction. */
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { ABORT, KAFKAJS } from '../../../../harness/twins.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { ABORT, KAFKAJS } from '../../../../harness/twins.ts';
 
 const program = (beforeLoop: string, inLoop: string): string => `${KAFKAJS}
 import { file } from 'acme';

@@ -6,7 +6,7 @@ import {
   transaction,
   twins,
   type Twins,
-} from '../../../../harness/twins.js';
+} from '../../../../harness/twins.ts';
 
 const PUBLISHER = `${KAFKAJS}
 import { db, registry, sleep } from 'infrastructure';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { messagesOf, rulesIn } from '../../../../harness/lint.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { messagesOf, rulesIn } from '../../../../harness/lint.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const said = (code: string): unknown[] =>
   messagesOf(code, 'program.js').map(({ messageId, message }) => [messageId, message]);

@@ -1,7 +1,7 @@
 /* Ordinary code that resembles a replay, each beside a real one. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const REPLAY = 'no-replay-after-commit';
 

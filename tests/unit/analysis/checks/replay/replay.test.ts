@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { KAFKAJS } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const WRITE = `${KAFKAJS}
 import pTimeout, { TimeoutError } from 'p-timeout';

@@ -1,7 +1,7 @@
 /* A send that only a failed send leads to is a resend, unless its records are known to be others. */
 import { expect, it } from 'vitest';
-import { mainRulesIn, RESEND } from '../../../../harness/main-rules.js';
-import { messagesOf } from '../../../../harness/lint.js';
+import { mainRulesIn, RESEND } from '../../../../harness/main-rules.ts';
+import { messagesOf } from '../../../../harness/lint.ts';
 
 const program = (
   work: string,

@@ -1,8 +1,8 @@
 /* What the analysis cannot decide must not hide a resend that is one however it is decided. */
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { exportedFunction } from '../../../../harness/programs/kafkajs.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { exportedFunction } from '../../../../harness/programs/kafkajs.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const SEND = "tx.send({ topic: 't', messages })";
 

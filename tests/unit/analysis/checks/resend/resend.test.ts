@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { messagesOf, rulesIn } from '../../../../harness/lint.js';
-import { ABORTABLE, handlingErrorOf, JAVA_IMPORTS } from '../../../../harness/programs/java-api.js';
-import { reportLinesOf } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { messagesOf, rulesIn } from '../../../../harness/lint.ts';
+import { ABORTABLE, handlingErrorOf, JAVA_IMPORTS } from '../../../../harness/programs/java-api.ts';
+import { reportLinesOf } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const RESEND = ['no-transactional-send-retry'];
 const LOST = ['no-commit-after-failed-send'];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { kafkajs } from '../../../../harness/client-preludes.js';
-import { lint } from '../../../../harness/lint.js';
-import { SERVICE_PRELUDE } from '../../../../harness/programs/kafkajs.js';
-import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { kafkajs } from '../../../../harness/client-preludes.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { SERVICE_PRELUDE } from '../../../../harness/programs/kafkajs.ts';
+import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 it('reports once an abort that can follow both a failed commit and a failed abort', () => {
   const code = kafkajs(`

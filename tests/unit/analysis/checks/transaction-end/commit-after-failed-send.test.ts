@@ -1,6 +1,6 @@
 /* The reports of no-commit-after-failed-send are tested with that rule, in tests/unit/rules. */
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
+import { rulesIn } from '../../../../harness/lint.ts';
 
 it.each([
   ['console.error(error);', true],

@@ -1,4 +1,4 @@
-import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 itTellsApart('no-futile-retry', [
   twins(

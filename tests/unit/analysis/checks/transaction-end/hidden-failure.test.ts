@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { confluent, kafkajs, rdkafka } from '../../../../harness/client-preludes.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { ABORTABLE, handlingErrorOf } from '../../../../harness/programs/java-api.js';
-import { reportLinesOf } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { confluent, kafkajs, rdkafka } from '../../../../harness/client-preludes.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { ABORTABLE, handlingErrorOf } from '../../../../harness/programs/java-api.ts';
+import { reportLinesOf } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const TIMEOUT = 'TimeoutException';
 const ABORT_ADVICE =

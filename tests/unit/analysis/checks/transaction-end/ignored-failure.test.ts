@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { QUEUED_PUBLISHER } from '../../../../harness/publisher-program.js';
-import { fixesAndSuggestionsOf, messageTextsOf } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { QUEUED_PUBLISHER } from '../../../../harness/publisher-program.ts';
+import { fixesAndSuggestionsOf, messageTextsOf } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const RULE = 'require-transaction-end';
 const PRELUDE = `${QUEUED_PUBLISHER}

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Files } from '../../../../harness/linted-project.js';
-import { exportedFunction } from '../../../../harness/programs/kafkajs.js';
-import { idsAndMessagesFrom, strictRulesIn } from '../../../../harness/reports.js';
-import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import type { Files } from '../../../../harness/linted-project.ts';
+import { exportedFunction } from '../../../../harness/programs/kafkajs.ts';
+import { idsAndMessagesFrom, strictRulesIn } from '../../../../harness/reports.ts';
+import { ABORT, HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 const SET_UP = `${KAFKAJS}
   import { database, withLock, runWithTransaction } from 'infrastructure';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { reportCount } from '../../../../harness/reports.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { reportCount } from '../../../../harness/reports.ts';
 
 const RULE = 'require-transaction-end';
 const SEND = "await producer.send({ topic: 'orders', value: input });";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../../../../harness/lint.js';
-import { confluentJob } from '../../../../harness/programs/librdkafka.js';
-import { numberedMessagesOf } from '../../../../harness/reports.js';
+import { messagesOf } from '../../../../harness/lint.ts';
+import { confluentJob } from '../../../../harness/programs/librdkafka.ts';
+import { numberedMessagesOf } from '../../../../harness/reports.ts';
 
 describe('after a commit that has timed out', () => {
   const repeating = (calls: string): string =>

@@ -1,8 +1,8 @@
 /* A commit or an abort that has timed out stays pending until it is repeated or the producer is replaced. */
 import { describe, expect, it } from 'vitest';
-import { confluent, kafkajs } from '../../../../harness/client-preludes.js';
-import { lint } from '../../../../harness/lint.js';
-import { reportLinesOf } from '../../../../harness/reports.js';
+import { confluent, kafkajs } from '../../../../harness/client-preludes.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { reportLinesOf } from '../../../../harness/reports.ts';
 
 const CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
 import cron from 'node-cron';

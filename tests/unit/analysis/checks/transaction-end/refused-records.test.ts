@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { confluent, rdkafka } from '../../../../harness/client-preludes.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { lint, messagesOf } from '../../../../harness/lint.ts';
+import { confluent, rdkafka } from '../../../../harness/client-preludes.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const RULE = 'no-commit-after-failed-send';
 const PRODUCE = "producer.produce('orders', null, Buffer.from(row.text))";

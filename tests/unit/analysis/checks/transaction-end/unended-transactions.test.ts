@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
-import { JAVA_IMPORTS } from '../../../../harness/programs/java-api.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { JAVA_IMPORTS } from '../../../../harness/programs/java-api.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const BEST_EFFORT = `await producer.beginTransaction();
   await producer.send(record);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const messagesOn = (code: string, rule: string): string[] =>
   lint(code, 'program.ts').flatMap((report) => (report.rule === rule ? [report.message] : []));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { KAFKAJS_JOB_PRELUDE } from '../../../../harness/programs/kafkajs.js';
-import { numberedMessagesOf } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { lint, messagesOf } from '../../../../harness/lint.ts';
+import { KAFKAJS_JOB_PRELUDE } from '../../../../harness/programs/kafkajs.ts';
+import { numberedMessagesOf } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 const RULE = 'no-floating-transaction-call';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { confluent } from '../../../../harness/client-preludes.js';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { eachBatch, pipeline, pipelineOffsets, sendOffsets } from '../../../../harness/programs/batches.js';
-import { idsAndMessagesFrom, messageTextsFrom } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { confluent } from '../../../../harness/client-preludes.ts';
+import { lint, messagesOf } from '../../../../harness/lint.ts';
+import { eachBatch, pipeline, pipelineOffsets, sendOffsets } from '../../../../harness/programs/batches.ts';
+import { idsAndMessagesFrom, messageTextsFrom } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 describe('a method that a transaction does not have', () => {
   const using = (work: string): string => `${KAFKAJS}

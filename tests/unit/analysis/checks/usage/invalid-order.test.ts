@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { reportCount } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { reportCount } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const ORDER = 'valid-operation-order';
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { kafkajs } from '../../../../harness/client-preludes.js';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { idsAndMessagesFrom } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
-import { itReports } from '../../../../harness/programs/publishing.js';
+import { kafkajs } from '../../../../harness/client-preludes.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { idsAndMessagesFrom } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
+import { itReports } from '../../../../harness/programs/publishing.ts';
 
 const withModes = (post: string): string => `${KAFKAJS}
 export class Outbox {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { SERVICE_PRELUDE } from '../../../../harness/programs/kafkajs.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { SERVICE_PRELUDE } from '../../../../harness/programs/kafkajs.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 describe('overlapping calls', () => {
   const calling = (code: string) => (piece: string) => `${SERVICE_PRELUDE}

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { reportCount } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { reportCount } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const BEGIN = 'await producer.transaction();';
 const SEND = "await producer.send({ topic: 'copies', messages: [{ value: message.value }] });";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
+import { lint } from '../../../../harness/lint.ts';
 
 /** The text of the lines that no-operation-outside-transaction reports. */
 const reportedLines = (code: string): (string | undefined)[] =>

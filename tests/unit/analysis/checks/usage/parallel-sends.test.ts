@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { platformatic } from '../../../../harness/client-preludes.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { platformatic } from '../../../../harness/client-preludes.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const HELP = (method: string): string => `Await each \`${method}()\` before you start the next.`;
 const TOPICS = `With @platformatic/kafka, overlapping sends to different topics fail, because only the first adds its partition to the transaction. ${HELP('send')}`;

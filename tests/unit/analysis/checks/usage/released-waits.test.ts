@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const PUBLISHER = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({});

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
+import { rulesIn } from '../../../../harness/lint.ts';
 
 const RULE = 'no-concurrent-transactions';
 

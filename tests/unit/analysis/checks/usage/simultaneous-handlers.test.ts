@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { EXITING_PUBLISHER, itReports } from '../../../../harness/programs/publishing.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { EXITING_PUBLISHER, itReports } from '../../../../harness/programs/publishing.ts';
 
 const PUBLISHER = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({});

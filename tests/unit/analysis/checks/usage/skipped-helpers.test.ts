@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
-import { fastifyRoute } from '../../../../harness/programs/kafkajs.js';
-import { itTellsApart, twins } from '../../../../harness/twins.js';
+import { fastifyRoute } from '../../../../harness/programs/kafkajs.ts';
+import { itTellsApart, twins } from '../../../../harness/twins.ts';
 
 describe('a helper before the transaction', () => {
   const helper = (name: string) => (body: string) =>

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { confluent, rdkafka } from '../../../../harness/client-preludes.js';
-import { lint } from '../../../../harness/lint.js';
-import { ABORTABLE, handlingErrorOf, JAVA_IMPORTS } from '../../../../harness/programs/java-api.js';
-import { disconnectingPublisher } from '../../../../harness/programs/kafkajs.js';
-import { messageTextsOf, reportLinesOf } from '../../../../harness/reports.js';
-import { ABORT, HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { confluent, rdkafka } from '../../../../harness/client-preludes.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { ABORTABLE, handlingErrorOf, JAVA_IMPORTS } from '../../../../harness/programs/java-api.ts';
+import { disconnectingPublisher } from '../../../../harness/programs/kafkajs.ts';
+import { messageTextsOf, reportLinesOf } from '../../../../harness/reports.ts';
+import { ABORT, HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const commitAfterAbort = (call: string): string => `${JAVA_IMPORTS}
 export async function add(producer, record, res, orders) {

@@ -1,4 +1,4 @@
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const recovering = (declaration: string, call: string, next: string): string => `${KAFKAJS}
 ${declaration}

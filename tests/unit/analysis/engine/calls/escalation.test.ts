@@ -1,7 +1,7 @@
 /* A function with a logger's name is judged by its body, wherever it is. */
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const SWALLOWED = ['require-application-recoverable-path'];
 

@@ -1,8 +1,8 @@
 /* A class of the project that gets a send's callback is read only if it may retry. */
 import { expect, it } from 'vitest';
-import { RESEND } from '../../../../harness/main-rules.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { RESEND } from '../../../../harness/main-rules.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const SEND = "await this.wrapper.run(() => tx.send({ topic: 't', messages }));";
 const IN_FIELD = 'wrapper = new Wrapper();';

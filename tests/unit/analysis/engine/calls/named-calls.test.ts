@@ -1,9 +1,9 @@
 /* An unknown call that is a handler's only effect is judged by its name. */
 import { expect, it } from 'vitest';
-import { SWALLOWED } from '../../../../harness/main-rules.js';
-import { transaction } from '../../../../harness/twins.js';
-import { checked, KAFKAJS } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { SWALLOWED } from '../../../../harness/main-rules.ts';
+import { transaction } from '../../../../harness/twins.ts';
+import { checked, KAFKAJS } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 async function verdictOn(handler: string, settings = {}) {
   const folder = project({

@@ -2,9 +2,9 @@
  * An event, a close or a write after an error is a possible recovery only if more than a logger can notice.
  */
 import { describe, expect, it } from 'vitest';
-import { fingerprint } from '../../../../../src/analysis/selection/fingerprint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { fingerprint } from '../../../../../src/analysis/selection/fingerprint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const RULE = 'require-application-recoverable-path';
 

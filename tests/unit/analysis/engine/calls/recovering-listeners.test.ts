@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject, type Files } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { TestProject, type Files } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const EVENTS = `export enum Events { Failed = 'orders.failed', Signal = 'signal' }
 export enum MailEvents { Failed = 'mail.failed' }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { rulesWithSharedProducer } from '../../../../harness/reports.js';
+import { rulesWithSharedProducer } from '../../../../harness/reports.ts';
 
 describe.each(['await sleep(Math.random() * 100);', 'console.warn(Date.now());'])(
   'a recursive retry with %s',

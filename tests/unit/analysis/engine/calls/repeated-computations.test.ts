@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { rulesWithSharedProducer } from '../../../../harness/reports.js';
-import { transaction } from '../../../../harness/twins.js';
+import { rulesWithSharedProducer } from '../../../../harness/reports.ts';
+import { transaction } from '../../../../harness/twins.ts';
 
 it.each([1, 2, 3, 4, 5, 6])('knows that a chain of %i calls gives new rows each time', (length) => {
   const code = `const knex = require('knex')({ connection: process.env.DATABASE });

@@ -1,16 +1,16 @@
 /* Summaries only save work: a program has the same findings with and without them. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../../../../../src/analysis/results/findings/findings.js';
-import { runChecks, type Environment } from '../../../../../src/analysis/results/runs/run-checks.js';
-import type { Finding } from '../../../../../src/analysis/result.js';
-import type { Summaries } from '../../../../../src/analysis/engine/calls/summaries.js';
-import type { Location } from '../../../../../src/analysis/ir/instructions.js';
-import { lowerModule } from '../../../../../src/analysis/ir/lower.js';
-import { NO_SETTINGS } from '../../../../../src/settings.js';
-import { labelledPrograms } from '../../../../harness/labelled-programs.js';
-import { KAFKA_MODULE } from '../../../../harness/linted-project.js';
-import { sourceOf } from '../../../../harness/source-of.js';
+import { findingsOf } from '../../../../../src/analysis/results/findings/findings.ts';
+import { runChecks, type Environment } from '../../../../../src/analysis/results/runs/run-checks.ts';
+import type { Finding } from '../../../../../src/analysis/result.ts';
+import type { Summaries } from '../../../../../src/analysis/engine/calls/summaries.ts';
+import type { Location } from '../../../../../src/analysis/ir/instructions.ts';
+import { lowerModule } from '../../../../../src/analysis/ir/lower.ts';
+import { NO_SETTINGS } from '../../../../../src/settings.ts';
+import { labelledPrograms } from '../../../../harness/labelled-programs.ts';
+import { KAFKA_MODULE } from '../../../../harness/linted-project.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
 
 const ENVIRONMENT: Environment = { settings: NO_SETTINGS, cwd: '.', root: undefined, parser: undefined };
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.js';
-import { projectRulesIn } from '../../../../harness/reports.js';
+import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.ts';
+import { projectRulesIn } from '../../../../harness/reports.ts';
 
 const SWALLOWED = 'require-application-recoverable-path';
 

@@ -1,5 +1,5 @@
-import { RESEND } from '../../../../harness/main-rules.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { RESEND } from '../../../../harness/main-rules.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const afterAbortable = (
   handler: string,

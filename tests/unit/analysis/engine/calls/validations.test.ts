@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject, type Files } from '../../../../harness/linted-project.js';
-import { ABORT, KAFKAJS } from '../../../../harness/twins.js';
+import { TestProject, type Files } from '../../../../harness/linted-project.ts';
+import { ABORT, KAFKAJS } from '../../../../harness/twins.ts';
 
 const OPEN = ['require-transaction-end'];
 

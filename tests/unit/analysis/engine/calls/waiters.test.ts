@@ -1,6 +1,6 @@
 /* A function that a hand-written lock takes from its list of waiters does not throw. */
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
+import { rulesIn } from '../../../../harness/lint.ts';
 
 /** An error of the lock's `finally` block would repeat a transaction that has been committed. */
 const program = (wait: string, wake: string): string => `import { Kafka } from 'kafkajs';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { ABORT, HERE, itTellsApart, KAFKAJS, type Twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { ABORT, HERE, itTellsApart, KAFKAJS, type Twins } from '../../../../harness/twins.ts';
 
 const relay = (loop: string, end: string, before = '', mark = ''): string => `${KAFKAJS}
 const producer = make();

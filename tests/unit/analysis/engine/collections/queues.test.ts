@@ -1,8 +1,8 @@
 /* Buffers and queues that another entry point fills, and work that is new in each round. */
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { IS_EXHAUSTIVE } from '../../../../harness/thoroughness.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { IS_EXHAUSTIVE } from '../../../../harness/thoroughness.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const PUBLISHER = `${KAFKAJS}
 import express from 'express'; import { setTimeout as sleep } from 'node:timers/promises'; import { rm } from 'node:fs/promises';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { lint, rulesIn } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { lint, rulesIn } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const RULE = 'no-concurrent-transactions';
 

@@ -1,7 +1,7 @@
 /* Code that a framework without a model calls is still checked. */
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { KAFKA_MODULE, NEW_PRODUCER } from '../../../../harness/linted-project.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { KAFKA_MODULE, NEW_PRODUCER } from '../../../../harness/linted-project.ts';
 
 describe('the method of an object literal that uses a field from a framework', () => {
   const mixin = (abort: string): string => `${KAFKA_MODULE}

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { analyse } from '../../../../../src/analysis/index.js';
-import { sourceOf } from '../../../../harness/source-of.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS } from '../../../../harness/twins.js';
+import { analyse } from '../../../../../src/analysis/index.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const PRELUDE = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({ brokers: ['b'] });

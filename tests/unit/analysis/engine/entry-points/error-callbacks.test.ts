@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { RENEWABLE_PRODUCER } from '../../../../harness/programs/kafkajs.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { RENEWABLE_PRODUCER } from '../../../../harness/programs/kafkajs.ts';
 
 const RULE = 'require-application-recoverable-path';
 

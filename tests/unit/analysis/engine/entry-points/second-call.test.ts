@@ -1,8 +1,8 @@
 /* An entry point that is called again must not get a producer that the last call has left unusable. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { ABORT, HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { ABORT, HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const RULE = 'no-defunct-producer-reuse';
 const EXIT = 'process.exit(1);';

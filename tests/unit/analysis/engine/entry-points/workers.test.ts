@@ -1,8 +1,8 @@
 /* Job queues, decorated routes, serverless handlers and relays that read from a database. */
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const PUBLISHER = `${KAFKAJS}
 const producer = make();

@@ -1,5 +1,5 @@
 /* A wrapper may give an error a name that the client never uses. */
-import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 const translating =
   (wrap: string) =>

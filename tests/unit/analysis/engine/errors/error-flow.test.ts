@@ -1,6 +1,6 @@
 /* What a path has learnt about one error does not hold for the next error of the same operation. */
 import { expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
+import { rulesIn } from '../../../../harness/lint.ts';
 
 const program = (helpers: string, body: string): string => `
 import { KafkaProducer, TimeoutException, TransactionAbortableException, isAbortable } from '@shop/kafka';

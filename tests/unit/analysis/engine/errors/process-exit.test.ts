@@ -1,6 +1,6 @@
 /* The ways in which a program ends a path, other than `process.exit()`. */
 import { describe } from 'vitest';
-import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 describe('a handler that never gets to the commit', () => {
   const script = (setUp: string, inHandler: string) => (piece: string) =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 it('remembers which comparison has made a stored condition false', () => {
   const code = `export async function start(producer, mode, region) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { itReports } from '../../../../harness/programs/publishing.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { itReports } from '../../../../harness/programs/publishing.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const REUSE = 'no-defunct-producer-reuse';
 const LOGGING = "process.on('unhandledRejection', (error) => console.error(error));";

@@ -1,10 +1,10 @@
 /* What keeps the analysis cheap, and what that must not change. Work is counted, not timed. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { analyse, skipReasonOf } from '../../../../../src/analysis/index.js';
-import type { Analysis } from '../../../../../src/analysis/result.js';
-import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../../../harness/linted-project.js';
-import { sourceOf } from '../../../../harness/source-of.js';
+import { analyse, skipReasonOf } from '../../../../../src/analysis/index.ts';
+import type { Analysis } from '../../../../../src/analysis/result.ts';
+import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../../../harness/linted-project.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
 
 const times = (count: number, part: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => part(index)).join('\n');

@@ -1,12 +1,12 @@
 /* The work of the analysis grows about linearly with the length of a handler. Work is counted, not timed. */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { runChecks } from '../../../../../src/analysis/results/runs/run-checks.js';
-import type { State } from '../../../../../src/analysis/domain/state.js';
-import { lowerModule } from '../../../../../src/analysis/ir/lower.js';
-import { NO_SETTINGS } from '../../../../../src/settings.js';
-import { sourceOf } from '../../../../harness/source-of.js';
-import { ABORT, KAFKAJS } from '../../../../harness/twins.js';
+import { runChecks } from '../../../../../src/analysis/results/runs/run-checks.ts';
+import type { State } from '../../../../../src/analysis/domain/state.ts';
+import { lowerModule } from '../../../../../src/analysis/ir/lower.ts';
+import { NO_SETTINGS } from '../../../../../src/settings.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
+import { ABORT, KAFKAJS } from '../../../../harness/twins.ts';
 
 /* In each piece, `#` becomes a number that no other piece has, so that the branches are independent. */
 const test = fc.constantFrom(

@@ -1,11 +1,11 @@
 /* Small services stay within the budget, and a search that runs out of steps is not silent. */
 import { expect, it } from 'vitest';
-import { analyse } from '../../../../../src/analysis/index.js';
-import { checked } from '../../../../harness/checked.js';
-import { lint } from '../../../../harness/lint.js';
-import { sourceOf } from '../../../../harness/source-of.js';
-import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { analyse } from '../../../../../src/analysis/index.ts';
+import { checked } from '../../../../harness/checked.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
+import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 /** `step0` makes 2 ** depth calls of a function with that body. */
 const fanOut = (depth: number, body: string): string =>

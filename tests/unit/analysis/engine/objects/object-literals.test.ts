@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { projectRulesIn } from '../../../../harness/reports.js';
+import { projectRulesIn } from '../../../../harness/reports.ts';
 
 it('options with defaults hide no transaction, and no random id', () => {
   const text = `import { Kafka } from 'kafkajs';

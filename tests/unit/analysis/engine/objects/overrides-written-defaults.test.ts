@@ -1,7 +1,7 @@
 /* Callbacks, flags and limits on concurrency that a spread may override are judged as they are written. */
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const SHARED = `${KAFKAJS}\nconst producer = make();`;
 

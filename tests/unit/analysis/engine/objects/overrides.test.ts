@@ -1,10 +1,10 @@
 /* A default is a constant only if nothing can override it. */
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { confluent } from '../../../../harness/client-preludes.js';
-import { mainRulesIn, RESEND, SWALLOWED } from '../../../../harness/main-rules.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { confluent } from '../../../../harness/client-preludes.ts';
+import { mainRulesIn, RESEND, SWALLOWED } from '../../../../harness/main-rules.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const reported = (code: string): string[] => rulesIn(code, 'program.ts');
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KAFKA_MODULE, MISTAKE, TestProject } from '../../../../harness/linted-project.js';
+import { KAFKA_MODULE, MISTAKE, TestProject } from '../../../../harness/linted-project.ts';
 
 /** The abort may follow the commit, which is a mistake unless `shutdown()` ends the process. */
 const rulesWith = (lifecycle: string, member: string): string[] =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.js';
-import { PROMISIFIED_RDKAFKA } from '../../../../harness/programs/librdkafka.js';
-import { projectRulesIn } from '../../../../harness/reports.js';
+import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.ts';
+import { PROMISIFIED_RDKAFKA } from '../../../../harness/programs/librdkafka.ts';
+import { projectRulesIn } from '../../../../harness/reports.ts';
 
 const SWALLOWED = 'require-application-recoverable-path';
 

@@ -6,8 +6,8 @@ import {
   CLIENT,
   outcomeOf,
   WORK,
-} from '../../../../harness/installed/small-bus.js';
-import { SEND } from '../../../../harness/installed/wrapper.js';
+} from '../../../../harness/installed/small-bus.ts';
+import { SEND } from '../../../../harness/installed/wrapper.ts';
 
 const BUS = `${CLIENT}\n${busWith()}`;
 const EXPORT = 'exports.Bus = Bus;';

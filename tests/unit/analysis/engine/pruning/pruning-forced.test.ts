@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { globSync } from 'tinyglobby';
 import { describe, expect, it } from 'vitest';
-import { labelledPrograms } from '../../../../harness/labelled-programs.js';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { withCostlySteps } from '../../../../harness/costly-steps.js';
+import { labelledPrograms } from '../../../../harness/labelled-programs.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { withCostlySteps } from '../../../../harness/costly-steps.ts';
 
 const SERVICES = path.join(import.meta.dirname, '../../../../corpus/fixtures/services');
 

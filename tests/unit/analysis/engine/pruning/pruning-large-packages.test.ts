@@ -1,9 +1,9 @@
 /* A caller in a large package is pruned early. Its retry after a failed commit must still be found. */
 import { expect, it } from 'vitest';
-import { MAX_SMALL_FILES } from '../../../../../src/analysis/coverage-limits.js';
-import { checked } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { MAX_SMALL_FILES } from '../../../../../src/analysis/coverage-limits.ts';
+import { checked } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const caller = (body: string): string => `import { publish } from './bus.js';
 import db from 'database';

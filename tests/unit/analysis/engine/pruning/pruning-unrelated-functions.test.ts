@@ -1,10 +1,10 @@
 /* Another function of the file changes no report and no fix, whichever comes first. */
 import { describe, expect, it } from 'vitest';
-import { analyse } from '../../../../../src/analysis/index.js';
-import { FIXABLE } from '../../../../harness/checked.js';
-import { offersOf } from '../../../../harness/offered.js';
-import { rulesIn } from '../../../../harness/lint.js';
-import { sourceOf } from '../../../../harness/source-of.js';
+import { analyse } from '../../../../../src/analysis/index.ts';
+import { FIXABLE } from '../../../../harness/checked.ts';
+import { offersOf } from '../../../../harness/offered.ts';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
 
 const relay = (work: string): string => `export async function relay(port, source) {
   let isPaused = false;

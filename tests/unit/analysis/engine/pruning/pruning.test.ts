@@ -1,12 +1,12 @@
 /* A costly run drops paths, and still finds the mistakes. Work is counted, not timed. */
 import { describe, expect, it } from 'vitest';
-import { analyse } from '../../../../../src/analysis/index.js';
-import { checked } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { sourceOf } from '../../../../harness/source-of.js';
-import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { ABORT, KAFKAJS, transaction } from '../../../../harness/twins.js';
-import { withCostlySteps } from '../../../../harness/costly-steps.js';
+import { analyse } from '../../../../../src/analysis/index.ts';
+import { checked } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
+import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { ABORT, KAFKAJS, transaction } from '../../../../harness/twins.ts';
+import { withCostlySteps } from '../../../../harness/costly-steps.ts';
 
 const times = (length: number, make: (n: number) => string): string =>
   Array.from({ length }, (_, n) => make(n)).join('\n');

@@ -1,9 +1,9 @@
 /* A server's error handler may exit or replace the producer, wherever it is registered. */
 import { expect, it } from 'vitest';
-import { fingerprint } from '../../../../../src/analysis/selection/fingerprint.js';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { fingerprint } from '../../../../../src/analysis/selection/fingerprint.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const PUBLISHER = `${KAFKAJS}
 import pLimit from 'p-limit';

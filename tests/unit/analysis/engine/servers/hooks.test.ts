@@ -1,7 +1,7 @@
 /* A Fastify hook hides overlapping transactions only if it may make one request wait for another. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const RULE = 'no-concurrent-transactions';
 

@@ -1,7 +1,7 @@
 /* The ways to register a route, and the helpers that do not keep requests apart. */
 import { expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const PUBLISHER = `${KAFKAJS}
 import pLimit from 'p-limit';

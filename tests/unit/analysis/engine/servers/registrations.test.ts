@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { KAFKA_MODULE } from '../../../../harness/linted-project.js';
-import { projectRulesIn } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { KAFKA_MODULE } from '../../../../harness/linted-project.ts';
+import { projectRulesIn } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const PRELUDE = `${KAFKAJS}
 let producer = make();

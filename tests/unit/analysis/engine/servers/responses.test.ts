@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { SWALLOWED } from '../../../../harness/main-rules.js';
-import { rulesWithSharedProducer } from '../../../../harness/reports.js';
-import { transaction } from '../../../../harness/twins.js';
+import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { SWALLOWED } from '../../../../harness/main-rules.ts';
+import { rulesWithSharedProducer } from '../../../../harness/reports.ts';
+import { transaction } from '../../../../harness/twins.ts';
 
 const reportsOn = (answer: string): string[] =>
   new TestProject({

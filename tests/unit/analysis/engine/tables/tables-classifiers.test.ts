@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const RDKAFKA = `import { promisify } from 'node:util';
 import Kafka from 'node-rdkafka';

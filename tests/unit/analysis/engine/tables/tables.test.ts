@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { analyse } from '../../../../../src/analysis/index.js';
-import { lint } from '../../../../harness/lint.js';
-import { sourceOf } from '../../../../harness/source-of.js';
+import { analyse } from '../../../../../src/analysis/index.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
 import {
   by,
   fencedIf,
@@ -16,9 +16,9 @@ import {
   rowsOf,
   TABLES,
   TAXONOMY,
-} from './classifier-forms.js';
-import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS } from '../../../../harness/twins.js';
+} from './classifier-forms.ts';
+import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const RULE = 'require-application-recoverable-path';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { rdkafka } from '../../../../harness/client-preludes.js';
-import { messagesOf } from '../../../../harness/lint.js';
-import { fixesAndSuggestionsOf, messageTextsOf } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { rdkafka } from '../../../../harness/client-preludes.ts';
+import { messagesOf } from '../../../../harness/lint.ts';
+import { fixesAndSuggestionsOf, messageTextsOf } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const RESEND = 'no-transactional-send-retry';
 

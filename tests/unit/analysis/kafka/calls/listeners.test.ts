@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { HERE, itTellsApart, twins } from '../../../../harness/twins.js';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
 
 const RDKAFKA = `import { Producer } from 'node-rdkafka';
 const must = (error) => { if (error) process.exit(1); };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { consumerProgram } from '../../../../harness/consumer-program.js';
-import { lint } from '../../../../harness/lint.js';
-import { itTellsApart } from '../../../../harness/twins.js';
+import { consumerProgram } from '../../../../harness/consumer-program.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { itTellsApart } from '../../../../harness/twins.ts';
 
 describe('a CRASH listener', () => {
   const NO_RETRIES = 'retry: { retries: 0 }';

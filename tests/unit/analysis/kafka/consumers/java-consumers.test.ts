@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { rulesIn } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const PARTS = {
   id: "'copy-0'",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../../../../harness/lint.js';
-import { javaTransaction, mainRulesIn, SECOND_ABORT, SWALLOWED } from '../../../../harness/main-rules.js';
+import { messagesOf } from '../../../../harness/lint.ts';
+import { javaTransaction, mainRulesIn, SECOND_ABORT, SWALLOWED } from '../../../../harness/main-rules.ts';
 
 const IMPORTS = "import { producer, Errors, isAbortable, isNotAbortable, isFatal, classify } from 'port';";
 const aborting = (test: string, action: string): string => `${IMPORTS} export async function drop(record) {

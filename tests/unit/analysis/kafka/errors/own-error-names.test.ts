@@ -2,10 +2,10 @@
 
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { project } from '../../../../harness/temporary-project.js';
-import { offersOf, UNSAFE_RESTART } from '../../../../harness/offered.js';
-import { messagesOf, rulesIn } from '../../../../harness/lint.js';
-import { RESEND, SECOND_ABORT } from '../../../../harness/main-rules.js';
+import { project } from '../../../../harness/temporary-project.ts';
+import { offersOf, UNSAFE_RESTART } from '../../../../harness/offered.ts';
+import { messagesOf, rulesIn } from '../../../../harness/lint.ts';
+import { RESEND, SECOND_ABORT } from '../../../../harness/main-rules.ts';
 
 const IMPORTS = `import { LateError, ProtocolError, RequestTimeoutError, SocketError } from '@example/kafka';
 import { TimeoutError } from 'got';`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { lint, messagesOf } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const RETRY = 'no-transactional-send-retry';
 const ABORT = 'no-abortable-handling-around-abort';

@@ -1,10 +1,10 @@
 /* A report on a producer of unknown origin must hold for every client and factory that it may come from. */
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../../harness/checked.js';
-import { rulesIn } from '../../../../harness/lint.js';
-import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { projectRulesIn } from '../../../../harness/reports.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { checked } from '../../../../harness/checked.ts';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { projectRulesIn } from '../../../../harness/reports.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 it('accepts an abort that depends on isActive(), which kafkajs clears at the commit', () => {
   const guarded = (test: string): string => `export async function publish(producer, messages) {

@@ -1,6 +1,6 @@
 /* A producer with the Java client's API is followed from its creation, however that is written. */
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const MANIFEST = JSON.stringify({ dependencies: { '@shop/bus': '^1.0.0', express: '^5.0.0' } });
 const SETTINGS = "{ 'transactional.id': 'orders-0' }";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../../../../harness/lint.js';
+import { messagesOf } from '../../../../harness/lint.ts';
 
 const said = (code: string): unknown[] =>
   messagesOf(code, 'program.js').map(({ messageId, message }) => [messageId, message]);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { kafkajs, platformatic } from '../../../../harness/client-preludes.js';
+import { lint } from '../../../../harness/lint.ts';
+import { kafkajs, platformatic } from '../../../../harness/client-preludes.ts';
 
 const HEAD = `const { Kafka, ErrorCodes } = require('@confluentinc/kafka-javascript').KafkaJS;
 // The consumers commit their offsets.

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
+import { lint } from '../../../../harness/lint.ts';
 import {
   javaTransaction,
   mainRulesIn,
   RESEND,
   RESEND_OR_LOG,
   SWALLOWED,
-} from '../../../../harness/main-rules.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+} from '../../../../harness/main-rules.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const methods = (write: (name: string) => string): string =>
   ['beginTransaction', 'send', 'commitTransaction', 'abortTransaction'].map(write).join('\n');

@@ -1,8 +1,8 @@
 /* A producer of unknown origin is recognised by librdkafka's words. */
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { mainRulesIn, RESEND, SECOND_ABORT, SWALLOWED } from '../../../../harness/main-rules.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { lint } from '../../../../harness/lint.ts';
+import { mainRulesIn, RESEND, SECOND_ABORT, SWALLOWED } from '../../../../harness/main-rules.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const IMPORT = "import Kafka from 'node-rdkafka';";
 const logged = (call: string): string =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { mainRulesIn, RESEND, SECOND_ABORT, SWALLOWED } from '../../../../harness/main-rules.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { lint } from '../../../../harness/lint.ts';
+import { mainRulesIn, RESEND, SECOND_ABORT, SWALLOWED } from '../../../../harness/main-rules.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const retried = (send: string): string =>
   `try { ${send}; } catch (e) { if (e instanceof TimeoutException) ${send}; else throw e; }`;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { disconnectingPublisher } from '../../../../harness/programs/kafkajs.js';
-import { messageTextsOf } from '../../../../harness/reports.js';
-import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { disconnectingPublisher } from '../../../../harness/programs/kafkajs.ts';
+import { messageTextsOf } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 const RESEND = 'no-transactional-send-retry';
 

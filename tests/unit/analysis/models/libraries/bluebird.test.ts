@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { KAFKA_MODULE } from '../../../../harness/linted-project.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { KAFKA_MODULE } from '../../../../harness/linted-project.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const rulesAfter = (call: string): unknown[] =>
   lint(

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../../src/index.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { SWALLOWED } from '../../../../harness/main-rules.js';
-import { SHARED_PRODUCER } from '../../../../harness/programs/kafkajs.js';
-import { strictRulesIn } from '../../../../harness/reports.js';
-import { transaction } from '../../../../harness/twins.js';
-import { publisherWith, rulesWithDependencies } from './real-package.js';
+import plugin from '../../../../../src/index.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { SWALLOWED } from '../../../../harness/main-rules.ts';
+import { SHARED_PRODUCER } from '../../../../harness/programs/kafkajs.ts';
+import { strictRulesIn } from '../../../../harness/reports.ts';
+import { transaction } from '../../../../harness/twins.ts';
+import { publisherWith, rulesWithDependencies } from './real-package.ts';
 
 const publisher = (imports: string, handler: string): string => `${imports} ${SHARED_PRODUCER}
   export async function publish(messages) { try { ${transaction()} } catch (error) { ${handler} } }`;

@@ -1,9 +1,9 @@
 import * as cockatiel from 'cockatiel';
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { RESEND } from '../../../../harness/main-rules.js';
-import { projectRulesIn } from '../../../../harness/reports.js';
-import { sending } from './real-package.js';
+import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { RESEND } from '../../../../harness/main-rules.ts';
+import { projectRulesIn } from '../../../../harness/reports.ts';
+import { sending } from './real-package.ts';
 
 it("a policy of cockatiel does not fail before it calls its function, whatever its caller's handlers", () => {
   const text = `${KAFKA_MODULE} import { timeout } from 'cockatiel';

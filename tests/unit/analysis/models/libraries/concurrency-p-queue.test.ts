@@ -1,7 +1,7 @@
 import PQueue9, { TimeoutError } from 'p-queue';
 import PQueue8 from 'p-queue8';
 import { describe, expect, it } from 'vitest';
-import { RESEND } from '../../../../harness/main-rules.js';
+import { RESEND } from '../../../../harness/main-rules.ts';
 import {
   FLOATING,
   harmOf,
@@ -9,7 +9,7 @@ import {
   rulesWithDependencies,
   runWithFakeTimers,
   slowly,
-} from './real-package.js';
+} from './real-package.ts';
 
 describe('p-queue', () => {
   const RELEASES = { 8: PQueue8, 9: PQueue9 };

@@ -1,6 +1,6 @@
 /* Libraries that run tasks at once, or stop waiting for one that goes on. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
+import { lint } from '../../../../harness/lint.ts';
 
 const program = (setUp: string, work: string): string => `import { Kafka } from 'kafkajs';
 import async from 'async';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { strictRulesIn } from '../../../../harness/reports.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { strictRulesIn } from '../../../../harness/reports.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const KEPT = 'no-unrecovered-producer';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { javaTransaction, mainRulesIn, RESEND } from '../../../../harness/main-rules.js';
-import { exportOf } from './real-package.js';
+import { javaTransaction, mainRulesIn, RESEND } from '../../../../harness/main-rules.ts';
+import { exportOf } from './real-package.ts';
 
 it.each([
   ...['merge', 'mergeWith', 'assign', 'assignWith', 'assignIn', 'extend', 'defaults'].map((name) => [

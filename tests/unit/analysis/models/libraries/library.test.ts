@@ -1,6 +1,6 @@
 /* What a model does with the methods, arguments and listeners beyond its main function. */
 import { describe } from 'vitest';
-import { ABORT, HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.js';
+import { ABORT, HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../harness/twins.ts';
 
 const PRELUDE = `${KAFKAJS}
 import Bluebird from 'bluebird';

@@ -1,6 +1,6 @@
 /* Runs the JavaScript of a library model as real code, so that it can be compared with the package. */
 import { compileFunction } from 'node:vm';
-import { LIBRARIES } from '../../../../../src/analysis/models/libraries/index.js';
+import { LIBRARIES } from '../../../../../src/analysis/models/libraries/index.ts';
 
 /** What the intrinsics mean when every value is known. */
 const INTRINSICS = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { javaTransaction, mainRulesIn, SWALLOWED } from '../../../../harness/main-rules.js';
-import { loadModel } from './load-model.js';
-import { exportOf, type Exported } from './real-package.js';
+import { javaTransaction, mainRulesIn, SWALLOWED } from '../../../../harness/main-rules.ts';
+import { loadModel } from './load-model.ts';
+import { exportOf, type Exported } from './real-package.ts';
 
 describe("lodash's includes", () => {
   const { includes } = loadModel('lodash') as { includes: Exported };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { RESEND } from '../../../../harness/main-rules.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.js';
+import { RESEND } from '../../../../harness/main-rules.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../harness/twins.ts';
 
 const publish = (imports: string, work: string): string => `${imports} ${KAFKAJS}
 export async function publish(record) {

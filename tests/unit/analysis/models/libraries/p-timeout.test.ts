@@ -2,9 +2,9 @@ import assert from 'node:assert';
 import pTimeout7 from 'p-timeout';
 import pTimeout4 from 'p-timeout4';
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { RESEND } from '../../../../harness/main-rules.js';
-import { FLOATING, harmOf, publisherWith, rulesWithDependencies } from './real-package.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { RESEND } from '../../../../harness/main-rules.ts';
+import { FLOATING, harmOf, publisherWith, rulesWithDependencies } from './real-package.ts';
 
 describe('p-timeout', () => {
   const RELEASES = { 4: pTimeout4, 7: pTimeout7 };

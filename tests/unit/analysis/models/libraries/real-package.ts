@@ -5,9 +5,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { compileFunction } from 'node:vm';
 import { onTestFinished, vi } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { RESEND } from '../../../../harness/main-rules.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { RESEND } from '../../../../harness/main-rules.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 export const FLOATING = 'no-floating-transaction-call';
 

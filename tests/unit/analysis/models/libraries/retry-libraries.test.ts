@@ -12,7 +12,7 @@ import type * as Retry from 'retry';
 import * as rxjs from 'rxjs';
 import * as tsRetryPromise from 'ts-retry-promise';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { loadModel } from './load-model.js';
+import { loadModel } from './load-model.ts';
 
 const require = createRequire(import.meta.url);
 

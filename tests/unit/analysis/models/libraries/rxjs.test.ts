@@ -1,8 +1,8 @@
 import * as rxjs from 'rxjs';
 import { describe, expect, it } from 'vitest';
-import { mainRulesIn, RESEND } from '../../../../harness/main-rules.js';
-import { loadModel } from './load-model.js';
-import { sending } from './real-package.js';
+import { mainRulesIn, RESEND } from '../../../../harness/main-rules.ts';
+import { loadModel } from './load-model.ts';
+import { sending } from './real-package.ts';
 
 describe("rxjs's timeout", () => {
   const model = loadModel('rxjs', {

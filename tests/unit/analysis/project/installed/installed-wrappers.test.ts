@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { fingerprint } from '../../../../../src/analysis/selection/fingerprint.js';
-import { refresh } from '../../../../../src/analysis/project/snapshot.js';
-import { resolveSpecifier } from '../../../../../src/analysis/project/resolution/resolver.js';
-import { hasOnlyUnusedWrappers } from '../../../../../src/analysis/selection/unused-wrappers.js';
-import { checked } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { MANIFEST, MISTAKE, mistake, NEW_PRODUCER } from '../../../../harness/linted-project.js';
+import { fingerprint } from '../../../../../src/analysis/selection/fingerprint.ts';
+import { refresh } from '../../../../../src/analysis/project/snapshot.ts';
+import { resolveSpecifier } from '../../../../../src/analysis/project/resolution/resolver.ts';
+import { hasOnlyUnusedWrappers } from '../../../../../src/analysis/selection/unused-wrappers.ts';
+import { checked } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { MANIFEST, MISTAKE, mistake, NEW_PRODUCER } from '../../../../harness/linted-project.ts';
 import {
   below,
   builtByEsbuild,
@@ -20,7 +20,7 @@ import {
   SEND,
   withProducer,
   withWriter,
-} from '../../../../harness/installed/wrapper.js';
+} from '../../../../harness/installed/wrapper.ts';
 
 const BUILT = builtByTsc();
 const APP = { 'app.ts': RESENDING };

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { profiles } from '../../../../../src/clients/index.js';
-import { rulesIn } from '../../../../harness/lint.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { confluent, platformatic } from '../../../../harness/client-preludes.js';
+import { profiles } from '../../../../../src/clients/index.ts';
+import { rulesIn } from '../../../../harness/lint.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { confluent, platformatic } from '../../../../harness/client-preludes.ts';
 
 const CONFLUENT = '@confluentinc/kafka-javascript';
 

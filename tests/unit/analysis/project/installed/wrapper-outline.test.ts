@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { transactingNamesIn } from '../../../../../src/analysis/project/installed/wrapper-outline.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { compiledByTsc } from '../../../../harness/installed/wrapper.js';
+import { transactingNamesIn } from '../../../../../src/analysis/project/installed/wrapper-outline.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { compiledByTsc } from '../../../../harness/installed/wrapper.ts';
 
 const BEGIN = '{\n const tx = await producer.transaction();\n }';
 

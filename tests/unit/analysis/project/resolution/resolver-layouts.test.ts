@@ -2,13 +2,13 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { lowerModule } from '../../../../../src/analysis/ir/lower.js';
-import { refresh } from '../../../../../src/analysis/project/snapshot.js';
-import { projectRootOf } from '../../../../../src/analysis/project/resolution/project-root.js';
-import { unresolvedImportsOf } from '../../../../../src/analysis/project/project.js';
-import { resolveSpecifier } from '../../../../../src/analysis/project/resolution/resolver.js';
-import { sourceOf } from '../../../../harness/source-of.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { lowerModule } from '../../../../../src/analysis/ir/lower.ts';
+import { refresh } from '../../../../../src/analysis/project/snapshot.ts';
+import { projectRootOf } from '../../../../../src/analysis/project/resolution/project-root.ts';
+import { unresolvedImportsOf } from '../../../../../src/analysis/project/project.ts';
+import { resolveSpecifier } from '../../../../../src/analysis/project/resolution/resolver.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 /** An object is written as JSON, and `-> path` is a symbolic link. */
 type Layout = Readonly<Record<string, string | object>>;

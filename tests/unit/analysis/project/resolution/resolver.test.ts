@@ -10,7 +10,7 @@ import {
   NEW_PRODUCER,
   TestProject,
   type Files,
-} from '../../../../harness/linted-project.js';
+} from '../../../../harness/linted-project.ts';
 
 const json = JSON.stringify;
 const from = (specifier: string): string => `import { producer } from '${specifier}';`;

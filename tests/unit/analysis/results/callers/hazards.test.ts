@@ -2,15 +2,15 @@
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { describe, expect, it } from 'vitest';
-import { VARIANTS, writeVariant } from '../../../../../scripts/compare/services.js';
-import { analysisOf, skipReasonOf } from '../../../../../src/analysis/index.js';
-import { asOneRun } from '../../../../../src/analysis/project/snapshot.js';
-import { CALLER_FILTER } from '../../../../../src/analysis/results/callers/demand.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { filesIn, labelledProjects } from '../../../../harness/labelled-projects.js';
-import { sourceOf } from '../../../../harness/source-of.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { VARIANTS, writeVariant } from '../../../../../scripts/compare/services.ts';
+import { analysisOf, skipReasonOf } from '../../../../../src/analysis/index.ts';
+import { asOneRun } from '../../../../../src/analysis/project/snapshot.ts';
+import { CALLER_FILTER } from '../../../../../src/analysis/results/callers/demand.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { filesIn, labelledProjects } from '../../../../harness/labelled-projects.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 type Texts = Record<string, string>;
 

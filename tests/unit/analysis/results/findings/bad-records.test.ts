@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { kafkajs } from '../../../../harness/client-preludes.js';
-import { firstMessageFrom, messagesFrom } from '../../../../harness/reports.js';
+import { kafkajs } from '../../../../harness/client-preludes.ts';
+import { firstMessageFrom, messagesFrom } from '../../../../harness/reports.ts';
 
 describe('a consumer whose handler also catches bad records', () => {
   const consuming = (body: string): string =>

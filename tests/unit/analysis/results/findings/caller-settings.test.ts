@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { checked, placesIn } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { checked, placesIn } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const WRITER = `import { Producer } from '@platformatic/kafka';
 export async function write(options, messages) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { checked } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 describe('where the code does not tell the client', () => {
   const code = `export async function run(producer, messages) {

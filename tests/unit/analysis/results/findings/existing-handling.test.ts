@@ -1,8 +1,8 @@
 /* Advice does not ask for what the code already does. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../harness/lint.js';
-import { TestProject, type Files } from '../../../../harness/linted-project.js';
-import { KAFKAJS } from '../../../../harness/twins.js';
+import { lint } from '../../../../harness/lint.ts';
+import { TestProject, type Files } from '../../../../harness/linted-project.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const messagesIn = (code: string): string[] =>
   lint(code, 'worker.js', 'recommended').map(({ message }) => message);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../../harness/checked.js';
-import { kafkajs } from '../../../../harness/client-preludes.js';
-import { messagesOf } from '../../../../harness/lint.js';
-import { swallowedMessage } from '../../../../harness/main-rules.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { checked } from '../../../../harness/checked.ts';
+import { kafkajs } from '../../../../harness/client-preludes.ts';
+import { messagesOf } from '../../../../harness/lint.ts';
+import { swallowedMessage } from '../../../../harness/main-rules.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const THIRD_RULE = 'require-application-recoverable-path';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { checked } from '../../../../harness/checked.js';
-import { ABORTABLE, handlingErrorOf } from '../../../../harness/programs/java-api.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { checked } from '../../../../harness/checked.ts';
+import { ABORTABLE, handlingErrorOf } from '../../../../harness/programs/java-api.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const TIMEOUT = 'TimeoutException';
 

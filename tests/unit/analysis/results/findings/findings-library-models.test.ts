@@ -1,10 +1,10 @@
 /* The code of a library model has no file, so every output must place it at the user's call. */
 import { describe, expect, it } from 'vitest';
-import { LIBRARIES } from '../../../../../src/analysis/models/libraries/index.js';
-import { PROMISE_MODELS } from '../../../../../src/analysis/models/promises.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { KAFKAJS } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
+import { LIBRARIES } from '../../../../../src/analysis/models/libraries/index.ts';
+import { PROMISE_MODELS } from '../../../../../src/analysis/models/promises.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { KAFKAJS } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
 
 /** The prefix of a model's file name: as it is, and escaped for JSON, a terminal, a URL and markup. */
 const MODEL_FILE = /\0|\\u0000|\\x00|%00|&#x?0+;|\uFFFD|\u2400/;

@@ -6,7 +6,7 @@ import {
   CLIENT,
   outcomeOf,
   WORK,
-} from '../../../../harness/installed/small-bus.js';
+} from '../../../../harness/installed/small-bus.ts';
 
 const WRAPPER = {
   'index.js': `${CLIENT}

@@ -4,9 +4,9 @@ import path from 'node:path';
 import type { Linter } from 'eslint';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../../src/index.js';
-import { messagesOf } from '../../../../harness/lint.js';
-import { sampleOf } from '../../../../harness/thoroughness.js';
+import plugin from '../../../../../src/index.ts';
+import { messagesOf } from '../../../../harness/lint.ts';
+import { sampleOf } from '../../../../harness/thoroughness.ts';
 
 const SEED = Number(process.env['SEED'] ?? 1);
 

@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
-import { lint } from '../../../../harness/lint.js';
+import { checked } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
+import { lint } from '../../../../harness/lint.ts';
 import {
   javaTransaction,
   MAIN_RULES,
@@ -13,7 +13,7 @@ import {
   RESEND_OR_LOG,
   SECOND_ABORT,
   SWALLOWED,
-} from '../../../../harness/main-rules.js';
+} from '../../../../harness/main-rules.ts';
 
 const CLIENTS = {
   'the Java API': (code: string) =>

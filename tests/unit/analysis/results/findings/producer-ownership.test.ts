@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../../harness/checked.js';
-import { kafkajs } from '../../../../harness/client-preludes.js';
-import { lint } from '../../../../harness/lint.js';
-import { replacementAdvice, swallowedMessage } from '../../../../harness/main-rules.js';
-import { JAVA_SWALLOWS, swallowingPublisher } from '../../../../harness/programs/java-api.js';
-import { firstMessageFrom, messageTextsFrom } from '../../../../harness/reports.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { checked } from '../../../../harness/checked.ts';
+import { kafkajs } from '../../../../harness/client-preludes.ts';
+import { lint } from '../../../../harness/lint.ts';
+import { replacementAdvice, swallowedMessage } from '../../../../harness/main-rules.ts';
+import { JAVA_SWALLOWS, swallowingPublisher } from '../../../../harness/programs/java-api.ts';
+import { firstMessageFrom, messageTextsFrom } from '../../../../harness/reports.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const ASK_OWNER = 'exit the process, or replace the producer in the code that creates it.';
 

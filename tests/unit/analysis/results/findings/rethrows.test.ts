@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { kafkajs, rdkafka } from '../../../../harness/client-preludes.js';
-import { replacementAdvice } from '../../../../harness/main-rules.js';
-import { messageTextsFrom } from '../../../../harness/reports.js';
+import { kafkajs, rdkafka } from '../../../../harness/client-preludes.ts';
+import { replacementAdvice } from '../../../../harness/main-rules.ts';
+import { messageTextsFrom } from '../../../../harness/reports.ts';
 
 const ALWAYS = 'After any error, even from the begin or the abort,';
 const RESTART = 'call `process.exit(1)`, and have a supervisor restart the process.';

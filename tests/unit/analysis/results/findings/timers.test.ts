@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { MAX_MESSAGE_LENGTH } from '../../../../../src/rules/messages/full-message.js';
-import { firstMessageFrom } from '../../../../harness/reports.js';
+import { MAX_MESSAGE_LENGTH } from '../../../../../src/rules/messages/full-message.ts';
+import { firstMessageFrom } from '../../../../harness/reports.ts';
 
 const swallowedMessageFor = (code: string): string | undefined =>
   firstMessageFrom('require-application-recoverable-path', code);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { checked } from '../../../../harness/checked.js';
-import { firstMessageFrom } from '../../../../harness/reports.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { checked } from '../../../../harness/checked.ts';
+import { firstMessageFrom } from '../../../../harness/reports.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const QUEUE = 'Queue calls, and let a busy timer skip ticks.';
 

@@ -1,6 +1,6 @@
 /* A function exits after Kafka's errors, and lets its own error propagate with the transaction open. */
 import { expect, it } from 'vitest';
-import { TestProject } from '../../../../harness/linted-project.js';
+import { TestProject } from '../../../../harness/linted-project.ts';
 
 const PUBLISHER = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({ brokers: ['kafka:9092'] });

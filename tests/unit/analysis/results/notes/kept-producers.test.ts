@@ -1,7 +1,7 @@
 /* `no-unrecovered-producer` warns whatever a handler does, unless it sees a recovery. */
 import { describe, expect, it } from 'vitest';
-import plugin from '../../../../../src/index.js';
-import { NEW_PRODUCER, TestProject, type Files } from '../../../../harness/linted-project.js';
+import plugin from '../../../../../src/index.ts';
+import { NEW_PRODUCER, TestProject, type Files } from '../../../../harness/linted-project.ts';
 
 const RULE = 'no-unrecovered-producer';
 const REMEDY =

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { analyse, skipReasonOf } from '../../../../../src/analysis/index.js';
-import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { sourceOf } from '../../../../harness/source-of.js';
+import { analyse, skipReasonOf } from '../../../../../src/analysis/index.ts';
+import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
 
 /** The commit is on line 6, and the handler on line 7. */
 const publishing = (handler: string): string => `${KAFKA_MODULE}

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { messagesOf } from '../../../../harness/lint.js';
+import { messagesOf } from '../../../../harness/lint.ts';
 
 const publisher = (work: string, afterAbort = ''): string =>
   `import { KafkaJS } from '@confluentinc/kafka-javascript';

@@ -1,8 +1,8 @@
 /* Code that is handed its publisher is checked in its own file. */
 import { describe, expect, it } from 'vitest';
 import { rmSync } from 'node:fs';
-import { refresh } from '../../../../../src/analysis/project/snapshot.js';
-import { fingerprint } from '../../../../../src/analysis/selection/fingerprint.js';
+import { refresh } from '../../../../../src/analysis/project/snapshot.ts';
+import { fingerprint } from '../../../../../src/analysis/selection/fingerprint.ts';
 import {
   ATOMICALLY,
   FLOATING,
@@ -10,7 +10,7 @@ import {
   NEW_PRODUCER,
   TestProject,
   type Files,
-} from '../../../../harness/linted-project.js';
+} from '../../../../harness/linted-project.ts';
 
 const RETRY = ['no-transactional-send-retry'];
 const ADAPTER = `${KAFKA_MODULE}\nexport ${ATOMICALLY}`;

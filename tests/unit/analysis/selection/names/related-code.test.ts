@@ -1,13 +1,13 @@
 /* The limits of the selection count only code that can reach a transaction. */
 import { describe, expect, it } from 'vitest';
-import { MAX_INDEXED_FILES, MAX_SEARCHED_FILES } from '../../../../../src/analysis/coverage-limits.js';
-import { stepsOfSearches } from '../../../../../src/analysis/core.js';
-import { skipReasonOf } from '../../../../../src/analysis/index.js';
-import { isInLargePackage } from '../../../../../src/analysis/selection/names/distance.js';
-import { checked } from '../../../../harness/checked.js';
-import { sourceOf } from '../../../../harness/source-of.js';
-import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { transaction } from '../../../../harness/twins.js';
+import { MAX_INDEXED_FILES, MAX_SEARCHED_FILES } from '../../../../../src/analysis/coverage-limits.ts';
+import { stepsOfSearches } from '../../../../../src/analysis/core.ts';
+import { skipReasonOf } from '../../../../../src/analysis/index.ts';
+import { isInLargePackage } from '../../../../../src/analysis/selection/names/distance.ts';
+import { checked } from '../../../../harness/checked.ts';
+import { sourceOf } from '../../../../harness/source-of.ts';
+import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { transaction } from '../../../../harness/twins.ts';
 
 type Files = Record<string, string>;
 

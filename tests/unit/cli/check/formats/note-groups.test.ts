@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { checked } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { TestProject } from '../../../../harness/linted-project.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { checked } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 it('prints a cause once with its first places, and keeps all of them in JSON', async () => {
   const { root } = new TestProject(

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { KAFKAJS } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { KAFKAJS } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 it('the summary does not deny transactions below a report', async () => {
   const text = `${KAFKAJS.replace("'t'", 'crypto.randomUUID()')}export { producer };`;

@@ -1,11 +1,11 @@
 /* How `check` treats the two rules that correspond to its notes. */
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.js';
-import { transaction } from '../../../../harness/twins.js';
-import { checked } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { KAFKA_MODULE, TestProject } from '../../../../harness/linted-project.ts';
+import { transaction } from '../../../../harness/twins.ts';
+import { checked } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const KEPT = `${KAFKA_MODULE}\nexport async function publish(messages) { ${transaction().replace('await tx.commit', '/*HERE*/\nawait tx.commit')} }`;
 

@@ -1,9 +1,9 @@
 /* The note on a handler that is accepted only because it calls unknown code. */
 import { expect, it } from 'vitest';
-import { transaction } from '../../../../harness/twins.js';
-import { checked, KAFKAJS } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { transaction } from '../../../../harness/twins.ts';
+import { checked, KAFKAJS } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const RULE = 'require-application-recoverable-path';
 

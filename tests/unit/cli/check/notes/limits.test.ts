@@ -12,9 +12,9 @@ import {
   MAX_SEARCHED_PARTS,
   MAX_SECOND_CALLS,
   MAX_SMALL_FILES,
-} from '../../../../../src/analysis/coverage-limits.js';
-import { checked, placesIn } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
+} from '../../../../../src/analysis/coverage-limits.ts';
+import { checked, placesIn } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 type Files = Record<string, string>;
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { checked, KAFKAJS } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
-import { transaction } from '../../../../harness/twins.js';
+import { checked, KAFKAJS } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
+import { transaction } from '../../../../harness/twins.ts';
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 

@@ -1,8 +1,8 @@
 /* Where a note recommends an annotation, that annotation removes the note, and the code is then checked. */
 import { expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.js';
-import { checked } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.ts';
+import { checked } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const MANIFEST = { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' };
 const ORDERS = {

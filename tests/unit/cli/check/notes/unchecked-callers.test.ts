@@ -1,10 +1,10 @@
 /* A note on a caller is true, and is given only where that caller can do harm. */
 import { expect, it } from 'vitest';
-import { checked, noteTextsOn } from '../../../../harness/checked.js';
-import { labelledProjects } from '../../../../harness/labelled-projects.js';
-import type { Files } from '../../../../harness/linted-project.js';
-import { project } from '../../../../harness/temporary-project.js';
-import { KAFKAJS, transaction } from '../../../../harness/twins.js';
+import { checked, noteTextsOn } from '../../../../harness/checked.ts';
+import { labelledProjects } from '../../../../harness/labelled-projects.ts';
+import type { Files } from '../../../../harness/linted-project.ts';
+import { project } from '../../../../harness/temporary-project.ts';
+import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 const SERVICE = {
   'package.json': '{ "dependencies": { "kafkajs": "2", "express": "4" } }',

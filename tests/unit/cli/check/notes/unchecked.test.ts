@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT, noteTextsOn } from '../../../../harness/checked.js';
-import { invoked } from '../../../../harness/invoked.js';
-import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.js';
-import { project } from '../../../../harness/temporary-project.js';
-import { KAFKAJS } from '../../../../harness/twins.js';
+import { checked, CORRECT, noteTextsOn } from '../../../../harness/checked.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { ATOMICALLY, KAFKA_MODULE } from '../../../../harness/linted-project.ts';
+import { project } from '../../../../harness/temporary-project.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const MANIFEST = { 'package.json': '{ "dependencies": { "kafkajs": "2" } }' };
 /** A receiver that is called `producer`, or a send with one argument, would be recognised and checked. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { checked, CORRECT } from '../../../../harness/checked.js';
-import { project } from '../../../../harness/temporary-project.js';
+import { checked, CORRECT } from '../../../../harness/checked.ts';
+import { project } from '../../../../harness/temporary-project.ts';
 
 const LIBRARY = {
   'bus/package.json': '{ "name": "@shop/bus", "dependencies": { "kafkajs": "2", "@vendor/feed": "1" } }',

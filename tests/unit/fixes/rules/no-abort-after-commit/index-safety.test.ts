@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { KAFKAJS, supervised } from '../../../../harness/fix-preludes.js';
-import { onlyOfferOf } from '../../../../harness/fixes/first-offer.js';
-import { lint, messagesOf } from '../../../../harness/lint.js';
-import { afterFirstOffer } from '../../../../harness/offered.js';
+import { KAFKAJS, supervised } from '../../../../harness/fix-preludes.ts';
+import { onlyOfferOf } from '../../../../harness/fixes/first-offer.ts';
+import { lint, messagesOf } from '../../../../harness/lint.ts';
+import { afterFirstOffer } from '../../../../harness/offered.ts';
 
 it('takes an empty catch out of a try that has a finally', () => {
   const code = `${KAFKAJS} ${supervised('export async function run(m) { try { await write(m); } catch {} finally { console.info(); } }')}`;

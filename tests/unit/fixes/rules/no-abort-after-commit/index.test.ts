@@ -1,7 +1,7 @@
-import { RuleTester } from '../../../../harness/rule-tester.js';
-import { noAbortAfterCommit } from '../../../../../src/rules/no-abort-after-commit.js';
-import { confluent, kafkajs, platformatic } from '../../../../harness/client-preludes.js';
-import { logged } from '../../../../harness/fix-preludes.js';
+import { RuleTester } from '../../../../harness/rule-tester.ts';
+import { noAbortAfterCommit } from '../../../../../src/rules/no-abort-after-commit.ts';
+import { confluent, kafkajs, platformatic } from '../../../../harness/client-preludes.ts';
+import { logged } from '../../../../harness/fix-preludes.ts';
 
 /** A kafkajs program whose only caller is known, and handles a rejection. */
 const service = (code: string): string => logged(kafkajs(code));

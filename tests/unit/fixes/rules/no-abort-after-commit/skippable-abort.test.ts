@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { messagesOf } from '../../../../harness/lint.js';
-import { kafkajs } from '../../../../harness/client-preludes.js';
-import { relayed } from '../../../../harness/fix-preludes.js';
+import { messagesOf } from '../../../../harness/lint.ts';
+import { kafkajs } from '../../../../harness/client-preludes.ts';
+import { relayed } from '../../../../harness/fix-preludes.ts';
 
 const publishing = (handler: string, called = (code: string) => code): string =>
   called(`

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { noteTextsOn } from '../../../../../harness/checked.js';
-import { KAFKAJS, transaction } from '../../../../../harness/twins.js';
+import { noteTextsOn } from '../../../../../harness/checked.ts';
+import { KAFKAJS, transaction } from '../../../../../harness/twins.ts';
 
 it.each(['run = (messages) => this.report(messages).catch(() => this.reset());', ''])(
   'knows whether a base class calls a field that is an arrow function: `%s`',

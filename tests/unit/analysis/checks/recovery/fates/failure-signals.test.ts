@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Files } from '../../../../../harness/linted-project.js';
-import { SWALLOWED } from '../../../../../harness/main-rules.js';
-import { SHARED_PRODUCER } from '../../../../../harness/programs/kafkajs.js';
-import { strictRulesIn } from '../../../../../harness/reports.js';
-import { KAFKAJS, transaction } from '../../../../../harness/twins.js';
+import type { Files } from '../../../../../harness/linted-project.ts';
+import { SWALLOWED } from '../../../../../harness/main-rules.ts';
+import { SHARED_PRODUCER } from '../../../../../harness/programs/kafkajs.ts';
+import { strictRulesIn } from '../../../../../harness/reports.ts';
+import { KAFKAJS, transaction } from '../../../../../harness/twins.ts';
 
 const KEPT = 'no-unrecovered-producer';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { projectRulesIn } from '../../../../../harness/reports.js';
+import { projectRulesIn } from '../../../../../harness/reports.ts';
 
 const CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
 const create = () => new KafkaJS.Kafka().producer({ 'transactional.id': 'a' });`;

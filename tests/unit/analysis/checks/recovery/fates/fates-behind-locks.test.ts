@@ -1,10 +1,10 @@
 /* A lock or a queue around a publisher changes no verdict on its handler. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { lint, rulesIn } from '../../../../../harness/lint.js';
-import { blocksUnder } from '../../../../../harness/manual/rule-documents.js';
-import { mainRulesIn, SWALLOWED } from '../../../../../harness/main-rules.js';
-import { KAFKAJS, transaction } from '../../../../../harness/twins.js';
+import { lint, rulesIn } from '../../../../../harness/lint.ts';
+import { blocksUnder } from '../../../../../harness/manual/rule-documents.ts';
+import { mainRulesIn, SWALLOWED } from '../../../../../harness/main-rules.ts';
+import { KAFKAJS, transaction } from '../../../../../harness/twins.ts';
 
 const TAIL = 'let tail = Promise.resolve();';
 /** The state of each lock, and the body of a function that calls `write()` under it. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../../../../../harness/lint.js';
-import { ABORT, HERE, KAFKAJS } from '../../../../../harness/twins.js';
+import { lint } from '../../../../../harness/lint.ts';
+import { ABORT, HERE, KAFKAJS } from '../../../../../harness/twins.ts';
 
 const SET_UP = `import express from 'express';
 import pLimit from 'p-limit';

@@ -1,4 +1,4 @@
-import { HERE, itTellsApart, transaction, twins } from '../../../../../harness/twins.js';
+import { HERE, itTellsApart, transaction, twins } from '../../../../../harness/twins.ts';
 
 const ensuring = (connect: string) => `import { KafkaJS } from '@confluentinc/kafka-javascript';
 let producer, isHealthy = false;

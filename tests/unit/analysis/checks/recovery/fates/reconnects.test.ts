@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../../harness/twins.js';
+import { HERE, itTellsApart, KAFKAJS, twins } from '../../../../../harness/twins.ts';
 
 const CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
 const make = () => new KafkaJS.Kafka().producer({ kafkaJS: { transactionalId: 't' } });`;

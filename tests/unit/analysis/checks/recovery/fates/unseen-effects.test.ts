@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { noteTextsOn } from '../../../../../harness/checked.js';
-import { TestProject } from '../../../../../harness/linted-project.js';
-import { SERVICE_PRELUDE } from '../../../../../harness/programs/kafkajs.js';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../../harness/twins.js';
+import { noteTextsOn } from '../../../../../harness/checked.ts';
+import { TestProject } from '../../../../../harness/linted-project.ts';
+import { SERVICE_PRELUDE } from '../../../../../harness/programs/kafkajs.ts';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../../../../../harness/twins.ts';
 
 it.each([
   ['callback(faults.make(503))', []],

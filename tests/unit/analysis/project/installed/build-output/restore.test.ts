@@ -1,6 +1,6 @@
 /* An application gets the same reports from each build of a wrapper as from its sources. */
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../../../../../harness/linted-project.js';
+import { TestProject } from '../../../../../harness/linted-project.ts';
 import {
   below,
   builtByEsbuild,
@@ -14,7 +14,7 @@ import {
   SOURCES,
   withProducer,
   withWriter,
-} from '../../../../../harness/installed/wrapper.js';
+} from '../../../../../harness/installed/wrapper.ts';
 
 const APPLICATIONS: Record<string, [text: string, rules: string[]]> = {
   'correct.ts': [withWriter('await writer.writeAll(value);'), []],
