@@ -1,9 +1,7 @@
-import '@oxc-node/core/register';
 import { format, resolveConfig } from 'prettier';
-
-const { withErrorTable } = await import('./scripts/docs/mistake-errors.ts');
-const { withRecipeLinks } = await import('./scripts/docs/recipe-links.ts');
-const { splitIntoGroups } = await import('./scripts/docs/rule-groups.ts');
+import { withErrorTable } from './scripts/docs/mistake-errors.ts';
+import { withRecipeLinks } from './scripts/docs/recipe-links.ts';
+import { splitIntoGroups } from './scripts/docs/rule-groups.ts';
 
 /** @type {import('eslint-doc-generator').GenerateOptions} */
 export default {

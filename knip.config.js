@@ -1,10 +1,7 @@
-import manifest from './package.json' with { type: 'json' };
 import tests from './tests/package.json' with { type: 'json' };
 
 export default {
   entry: [
-    // Knip does not know that scripts/launch.mjs runs its argument.
-    ...Object.values(manifest.scripts).flatMap((script) => script.match(/\S+\.ts\b/g) ?? []),
     'src/taxonomy-exports.ts',
     'runners/*.ts',
     'tests/**/*.test.ts',

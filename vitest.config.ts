@@ -33,7 +33,6 @@ export const shared = {
   // Node imports the modules itself: Vite's runner makes a getter's call of each use of an imported name.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: [
-    '--import=@oxc-node/core/register',
     // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter
     // longer.
     '--max-semi-space-size=64',

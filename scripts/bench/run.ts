@@ -108,7 +108,7 @@ function readOptions(): Options {
 
 const { values, positionals, rounds, checkouts, sources, against } = readOptions();
 
-// A loader for TypeScript would add its own cost to every measured process.
+// Erasing the types would add its own cost to every measured process.
 await build({
   config: false,
   entry: 'scripts/bench/*-process.ts',

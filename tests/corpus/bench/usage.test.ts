@@ -7,7 +7,7 @@ it.for([
   ['--rounds=0', 2, 'stderr', /^bench: --rounds must be a positive integer: 0\n\nUsage: npm run bench/m],
   ['--checkouts=missing', 2, 'stderr', /^bench: --checkouts: "missing" is not a folder/m],
 ] as const)('bench %s prints the usage and exits with %i', ([argument, status, stream, text]) => {
-  const args = ['scripts/launch.mjs', 'scripts/bench/run.ts', argument];
+  const args = ['scripts/bench/run.ts', argument];
   const result = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
 
   expect(result[stream]).toMatch(text);
@@ -18,7 +18,7 @@ it.for([
   ['docs', 'manual', /^docs: there is no part "manual"\.\nUsage: npm run docs/m],
   ['release', 'tag', /^Usage: npm run release -- version\|pin\|publish/m],
 ] as const)('%s refuses the argument %s', ([script, argument, text]) => {
-  const args = ['scripts/launch.mjs', `scripts/${script}/run.ts`, argument];
+  const args = [`scripts/${script}/run.ts`, argument];
   const result = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
 
   expect(result.stderr).toMatch(text);

@@ -148,11 +148,10 @@ it('does not count a slip for a report that the service has without it', () => {
 
 describe('the command', () => {
   const compare = (checkouts: string, ...args: string[]) =>
-    spawnSync(
-      process.execPath,
-      ['scripts/launch.mjs', 'scripts/compare/run.ts', '--checkouts', checkouts, ...args],
-      { cwd: root, encoding: 'utf8' },
-    );
+    spawnSync(process.execPath, ['scripts/compare/run.ts', '--checkouts', checkouts, ...args], {
+      cwd: root,
+      encoding: 'utf8',
+    });
 
   it('names a missing repository, and does not list it as unchanged', () => {
     const folder = project({});

@@ -16,7 +16,7 @@ export const MINIMAL_PROFILE = blocksUnder(GUIDE, 'Add a client')[0]?.code ?? ''
 /** Steps 2 and 4 of the guide: a file, the text after which to insert, and what to insert. */
 const REGISTRATION = [
   ['src/clients/profile.ts', 'export type ClientId =', " 'acme' |"],
-  ['src/clients/index.ts', "from './confluent.js';", "\nimport { acme } from './acme.js';"],
+  ['src/clients/index.ts', "from './confluent.ts';", "\nimport { acme } from './acme.ts';"],
   ['src/clients/index.ts', 'profiles: readonly ClientProfile[] = [', 'acme, '],
   ['src/clients/packages.ts', 'CLIENT_PACKAGES: readonly string[] = [', "'acme-kafka',"],
   ['src/settings.ts', 'CLIENT_MODULES = [', "'acme-kafka',"],
@@ -32,9 +32,9 @@ export interface Trial {
 
 /** Reads trials from its input, and prints the messages of each. */
 const LINT_SCRIPT = `import { readFileSync } from 'node:fs';
-import { acme } from './src/clients/acme.js';
-import { RESUMABLE_TESTS } from './src/rules/messages/error-spelling.js';
-import { messagesOf } from './tests/harness/lint.js';
+import { acme } from './src/clients/acme.ts';
+import { RESUMABLE_TESTS } from './src/rules/messages/error-spelling.ts';
+import { messagesOf } from './tests/harness/lint.ts';
 
 const original = { ...acme.behaviour };
 const results = JSON.parse(readFileSync(0, 'utf8')).map(({ code, behaviour, resumableTest }, index) => {
@@ -66,7 +66,7 @@ export function sourcesWithClient(): string {
 
 /** The messages of `strict` for each trial. All of them run in one new process. */
 export function messagesWithClient(trials: readonly Trial[]): Linter.LintMessage[][] {
-  const output = execFileSync(process.execPath, ['--import=@oxc-node/core/register', 'lint.ts'], {
+  const output = execFileSync(process.execPath, ['lint.ts'], {
     cwd: sourcesWithClient(),
     input: JSON.stringify(trials),
     encoding: 'utf8',

@@ -30,7 +30,7 @@ for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => process.exit(1)
 const args = process.argv.slice(2);
 const root = path.join(import.meta.dirname, '../../..');
 if (args.some((arg) => FLAGS[arg]?.['KAFKA_TEST_CLIENTS'])) {
-  const install = ['scripts/launch.mjs', 'scripts/testing/install-broker-clients.ts'];
+  const install = ['scripts/testing/install-broker-clients.ts'];
   if (args.includes('--newest-clients')) install.push('--newest');
   const { status } = spawnSync(process.execPath, install, { cwd: root, stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);

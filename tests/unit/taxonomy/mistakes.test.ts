@@ -8,7 +8,7 @@ import { confluent, kafkajs, platformatic } from '../../harness/client-preludes.
 
 function rulesAfterChange(row: RowId, category: Category, programs: readonly string[]): unknown {
   const script = path.join(import.meta.dirname, 'changed-row.ts');
-  const args = ['--import=@oxc-node/core/register', script, row, category, ...programs];
+  const args = [script, row, category, ...programs];
   return JSON.parse(execFileSync(process.execPath, args).toString());
 }
 
