@@ -7,10 +7,12 @@ import type { EntryPoint, ErrorOutcome } from '../result.ts';
 import type { Run } from './runs/run-checks.ts';
 
 /** For each entry point, the distinct ways in which the errors of its operations end. */
-function outcomesOf({ fates }: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[]> {
+function outcomesOf(run: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[]> {
   const outcomes = new Map<IrFunction, ErrorOutcome[]>();
   const seen = new Set<string>();
-  for (const { entry, origins, ...end } of fates) {
+  for (const { entry, origins, ...path } of run.outcomes) {
+    const { fate, isFailure, isReused, isAborted, dropsRecords, hasPendingRecord } = path;
+    const end = { fate, isFailure, isReused, isAborted, dropsRecords, hasPendingRecord };
     for (const { site, call, mask } of origins) {
       const key = `${site.id} ${Object.values(end).join()} ${mask}`;
       const node = seen.has(key) ? undefined : nodeOf(nodes, site);

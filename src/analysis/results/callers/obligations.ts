@@ -7,7 +7,7 @@ import { isGone } from '../../checks/recovery/fates/fate.ts';
 import { isOfTransaction, type OperationCall } from '../../domain/errors.ts';
 import { entrySiteOf, type Site } from '../../domain/sites.ts';
 import type { IrFunction } from '../../ir/instructions.ts';
-import type { FateRecord } from '../runs/producer-fates.ts';
+import type { Outcome } from '../runs/outcomes.ts';
 import type { Run } from '../runs/run-checks.ts';
 
 /** What a function that runs a transaction leaves to its callers, as a bit set. */
@@ -40,7 +40,7 @@ export type Obligations = ReadonlyMap<number, number>;
 export const combined = (sets: Iterable<number>): number => [...sets].reduce((all, bits) => all | bits, 0);
 
 /** The obligations that follow from one failure, and from what then becomes of the producer. */
-function obligationsAfter({ fate, origins, isFailure }: FateRecord, { assumptions, contexts }: Run): number {
+function obligationsAfter({ fate, origins, isFailure }: Outcome, { assumptions, contexts }: Run): number {
   // The analysis of a caller does not explore a failed abort in another file.
   if (fate === 'exits' || origins.every(({ call }) => call?.table.operation === 'abort')) return 0;
   // A closed producer counts as replaced if its client was only inferred, as for a global one, whose
@@ -69,7 +69,7 @@ function incompleteEntriesIn({ unfinishedEntries, limits, escapes }: Run): Reado
  * the transaction, sends its caller's offsets, or was not analysed to its end.
  */
 export function obligationsIn(run: Run): Obligations {
-  const { operations, contexts, continued, fates, reports } = run;
+  const { operations, contexts, continued, outcomes, reports } = run;
   const incomplete = incompleteEntriesIn(run);
   const blocked = new Set(reports.flatMap(({ kind, call }) => (kind === 'blocked' ? entrySiteOf(call) : [])));
 
@@ -93,9 +93,9 @@ export function obligationsIn(run: Run): Obligations {
 
   const obligations = new Map<number, number>();
   for (const [entry, bits] of found) {
-    const after = fates
-      .filter((record) => record.entry === entry)
-      .map((record) => obligationsAfter(record, run));
+    const after = outcomes
+      .filter((outcome) => outcome.entry === entry)
+      .map((outcome) => obligationsAfter(outcome, run));
     // If no path carries an error to the end, it has gone where it was not followed.
     obligations.set(entry.at.start, after.length === 0 ? ALL_OBLIGATIONS : bits | combined(after));
   }

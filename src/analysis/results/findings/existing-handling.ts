@@ -5,30 +5,30 @@ import type { Operation } from '../../../taxonomy/index.ts';
 import type { CheckReport } from '../../checks/check.ts';
 import type { TestRecord } from '../../checks/error-tests/test-record.ts';
 import { entrySiteOf, type Site } from '../../domain/sites.ts';
-import type { FateRecord } from '../runs/producer-fates.ts';
+import type { Outcome } from '../runs/outcomes.ts';
 import type { Run } from '../runs/run-checks.ts';
 
 /**
  * Whether the entry point of a report replaces its producer after some error. A replacement behind a test
  * that is never true counts too: `intended` is the run that enters such branches.
  */
-export function recreatesProducer({ fates, intended }: Run, { call }: CheckReport): boolean {
+export function recreatesProducer({ outcomes, intended }: Run, { call }: CheckReport): boolean {
   const entry = entrySiteOf(call).at;
-  return [...fates, ...(intended?.fates ?? [])].some(
+  return [...outcomes, ...(intended?.outcomes ?? [])].some(
     ({ fate, origins }) => fate === 'replaced' && origins.some(({ site }) => entrySiteOf(site).at === entry),
   );
 }
 
 /** The paths that show what the program does after the call of a report has failed. */
-function fatesAfter({ fates, operations }: Run, { call, operation, client }: CheckReport): FateRecord[] {
-  const ofCall = fates.filter(({ origins }) => origins.some(({ site }) => site === call));
+function outcomesAfter({ outcomes, operations }: Run, { call, operation, client }: CheckReport): Outcome[] {
+  const ofCall = outcomes.filter(({ origins }) => origins.some(({ site }) => site === call));
   if (operation !== 'abort') return ofCall;
   // With most clients, it is right to keep the producer after a successful abort.
   if (ofCall.length > 0 && !breaksOnFailedSend(client)) return ofCall;
 
   // An abort's own error is often only logged, so add the failures that lead to the abort.
   const begin = operations.get(call)?.begin?.at;
-  const ofTransaction = fates.filter(({ origins }) =>
+  const ofTransaction = outcomes.filter(({ origins }) =>
     origins.some((origin) => begin && origin.begin?.at === begin),
   );
   const aborted = [...ofCall, ...ofTransaction.filter(({ isAborted }) => isAborted)];
@@ -37,41 +37,41 @@ function fatesAfter({ fates, operations }: Run, { call, operation, client }: Che
   return ofTransaction.filter(({ origins }) => origins[0]?.call?.table.operation === 'commit');
 }
 
-function recovers({ contexts }: Run, { fate, origins, mayRecoverLater = false }: FateRecord): boolean {
+function recovers({ contexts }: Run, { fate, origins, mayRecoverLater }: Outcome): boolean {
   if (isGivenUp(fate) || mayRecoverLater) return true;
   // A closed client of NestJS gets a new producer from the `connect()` with which the next call starts.
   return fate === 'closed' && origins.every(({ site }) => contexts.get(site)?.connectsOwner);
 }
 
 /** Whether there are such paths, and each of them recovers. */
-const allRecover = (run: Run, records: readonly FateRecord[]): boolean =>
-  records.length > 0 && records.every((record) => recovers(run, record));
+const allRecover = (run: Run, outcomes: readonly Outcome[]): boolean =>
+  outcomes.length > 0 && outcomes.every((outcome) => recovers(run, outcome));
 
 /** Whether every path on which the call of a report fails leads to a new producer or an exit. */
 export function isRecovered(run: Run, report: CheckReport): boolean {
-  return allRecover(run, fatesAfter(run, report));
+  return allRecover(run, outcomesAfter(run, report));
 }
 
 /** The paths on which any operation fails in the entry point of a report. */
-const fatesInEntry = ({ fates }: Run, { call }: CheckReport): FateRecord[] =>
-  fates.filter(({ origins }) => origins.some(({ site }) => entrySiteOf(site).at === entrySiteOf(call).at));
+const outcomesInEntry = ({ outcomes }: Run, { call }: CheckReport): Outcome[] =>
+  outcomes.filter(({ origins }) => origins.some(({ site }) => entrySiteOf(site).at === entrySiteOf(call).at));
 
-const isAfter = (operation: Operation, { origins }: FateRecord): boolean =>
+const isAfter = (operation: Operation, { origins }: Outcome): boolean =>
   origins.some(({ call }) => call?.table.operation === operation);
 
 /** Whether a rethrown error of a send would meet the recovery that every failed commit gets. */
 export function recoversOnThrow(run: Run, report: CheckReport): boolean {
-  const fates = fatesInEntry(run, report);
-  const afterCommit = fates.filter((record) => isAfter('commit', record));
-  const afterSend = fates.filter((record) => isAfter('send', record) && record.isFailure);
+  const outcomes = outcomesInEntry(run, report);
+  const afterCommit = outcomes.filter((outcome) => isAfter('commit', outcome));
+  const afterSend = outcomes.filter((outcome) => isAfter('send', outcome) && outcome.isFailure);
   return allRecover(run, afterCommit) && allRecover(run, afterSend);
 }
 
 /** Whether the entry point of a report creates its producer, and leaves it open after some error. */
 export function hasProducerPerCall(run: Run, report: CheckReport): boolean {
   // A shared producer may be stored only after its `connect()`, so a failure before the begin proves nothing.
-  const fates = fatesInEntry(run, report)
-    .filter((record) => isAfter('send', record) || isAfter('commit', record))
+  const fates = outcomesInEntry(run, report)
+    .filter((outcome) => isAfter('send', outcome) || isAfter('commit', outcome))
     .map(({ fate }) => fate);
   return fates.includes('discarded') && fates.every(isGone);
 }
@@ -80,7 +80,7 @@ export function hasProducerPerCall(run: Run, report: CheckReport): boolean {
 export function mayBeRecoveredByCaller(run: Run, report: CheckReport): boolean {
   return (
     report.operation === 'abort' &&
-    fatesAfter(run, report).every((record) => record.isFailure || recovers(run, record)) &&
+    outcomesAfter(run, report).every((outcome) => outcome.isFailure || recovers(run, outcome)) &&
     run.project.hasImporters()
   );
 }

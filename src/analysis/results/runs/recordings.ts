@@ -12,11 +12,13 @@ import type { Observer } from '../../kafka/events.ts';
 import type { Escape } from '../../result.ts';
 import { recordAbortedSends } from './aborted-sends.ts';
 import { recordEscapes } from './escapes.ts';
-import { recordFailures, type Failure } from './failures.ts';
+import { failuresOf, type Failure } from './failures.ts';
 import { lateFailures } from './late-failures.ts';
 import { recordLostErrors } from './lost-errors.ts';
+import { recordOpenTransactions } from './open-transactions.ts';
 import { recordContexts, type OperationContext } from './operation-contexts.ts';
-import { producerFates, type FateRecord } from './producer-fates.ts';
+import { recordOutcomes, type Outcome } from './outcomes.ts';
+import { PendingRecords } from './pending-records.ts';
 import { recordRetriedErrors } from './retried-errors.ts';
 
 /** What a call was resolved to. */
@@ -30,7 +32,7 @@ export interface Recordings {
   readonly escapes: Map<Site, Escape>;
   readonly tests: Map<Location, TestRecord>;
   readonly branches: Map<string, ErrorBranch>;
-  readonly fates: FateRecord[];
+  readonly outcomes: Outcome[];
   readonly failures: Failure[];
   /** The errors after which the operation at a site is tried again. */
   readonly retried: Map<Site, Set<ErrorVariant>>;
@@ -46,7 +48,7 @@ export const newRecordings = (): Recordings => ({
   escapes: new Map(),
   tests: new Map(),
   branches: new Map(),
-  fates: [],
+  outcomes: [],
   failures: [],
   retried: new Map(),
   abortedSends: new Set(),
@@ -73,10 +75,20 @@ const recordUnknownSettings = ({ interpreter }: CheckContext, places: Map<Locati
   },
 });
 
+/** Records the outcome of each failed path, and then sums those up for each call. */
+function recordFailures(context: CheckContext, { outcomes, failures }: Recordings): Observer[] {
+  const pendingRecords = new PendingRecords();
+  const leftOpen = new Set<Site | undefined>();
+  return [
+    recordOutcomes(context, pendingRecords, outcomes),
+    recordOpenTransactions(context, leftOpen),
+    { finish: () => failures.push(...failuresOf(context, outcomes, leftOpen, pendingRecords)) },
+  ];
+}
+
 export const startRecorders = (context: CheckContext, recordings: Recordings): Observer[] => [
   errorBranches(context, recordings.branches),
-  producerFates(context, recordings.fates),
-  recordFailures(context, recordings.failures),
+  ...recordFailures(context, recordings),
   lateFailures(context),
   recordContexts(context, recordings.contexts),
   recordEscapes(context, recordings.escapes),
