@@ -41,17 +41,29 @@ describe('a transaction that an error of `produce()` leaves open', () => {
     'main.js': `import { publish } from './bus.js'; ${caller}`,
   });
 
-  it.each(['publish(value).catch(() => process.exit(1));', 'await publish(value);'])(
-    'ends with `%s`',
-    (caller) => {
-      expect(strictRulesIn(withCaller(caller))).toEqual([]);
-    },
-  );
+  it.each([
+    'publish(value).catch(() => process.exit(1));',
+    'await publish(value);',
+    'await publish(value); // A failure of publish ends the script.',
+  ])('ends with `%s`', (caller) => {
+    expect(strictRulesIn(withCaller(caller))).toEqual([]);
+  });
+
+  it.each([
+    "const { publish } = require('./bus.js'); publish(value).catch(() => process.exit(1));",
+    "import * as bus from './bus.js'; await bus.publish(value);",
+  ])('ends with the importer `%s`', (importer) => {
+    expect(strictRulesIn({ ...withCaller(''), 'main.js': importer })).toEqual([]);
+  });
 
   it.each([
     'export const save = (value) => publish(value);',
     'publish(value).catch(() => { process.exitCode = 1; });',
     "await publish(first); subscribe('orders', publish);",
+    'await publish(first); export const handlers = { publish };',
+    'await publish(first); export { publish };',
+    'await publish(first); export { publish as save };',
+    'await publish(first); export default publish;',
     'await publish(first); export const save = (value) => publish(value);',
     'setInterval(() => publish(next()).catch(console.error), 1000);',
     "process.on('unhandledRejection', console.error); setInterval(() => { void publish(next()); }, 1000);",

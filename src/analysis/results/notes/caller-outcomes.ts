@@ -1,0 +1,35 @@
+/*
+ * Says what the importers of a file do when one of its operations fails. Each importer's own run executes
+ * that operation, and its footprint has the result.
+ *
+ * The outermost callers decide. If `main()` calls `save()`, and exits when that fails, `save()` need not
+ * recover.
+ */
+import type { FailureFate, Footprint } from '../../result.ts';
+import { lineKeyOf } from '../line-key.ts';
+
+export interface CallerOutcomes {
+  /** The failures in all entry points that reach the operation. */
+  readonly failures: readonly FailureFate[];
+  /** Those in the entry points that no other of them calls. */
+  readonly outermost: readonly FailureFate[];
+  /** The footprints of the files with such an entry point. */
+  readonly outermostFiles: readonly Footprint[];
+}
+
+/** Whether the entry point of some failure executes a function, which is given as a key from line-key.ts. */
+export const isExecutedIn = (failures: readonly FailureFate[], fn: string | undefined): boolean =>
+  fn !== undefined && failures.some(({ executed }) => executed.includes(fn));
+
+/** @param isWanted - Selects the failures of the operation. */
+export function callerOutcomesIn(
+  footprints: readonly Footprint[],
+  isWanted: (failure: FailureFate) => boolean,
+): CallerOutcomes {
+  const failures = footprints.flatMap((footprint) => footprint.failures.filter(isWanted));
+  const outermost = failures.filter(({ entry }) => !isExecutedIn(failures, lineKeyOf(entry)));
+  const outermostFiles = footprints.filter((footprint) =>
+    outermost.some((failure) => footprint.failures.includes(failure)),
+  );
+  return { failures, outermost, outermostFiles };
+}

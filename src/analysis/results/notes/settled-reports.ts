@@ -1,0 +1,178 @@
+/*
+ * Withdraws the reports that hold for a file alone, but not for the way in which its importers call it. Each
+ * function below decides about one kind of report. The importers are analysed only if there is such a report.
+ */
+import { profileOf } from '../../../clients/index.ts';
+import { lazy } from '../../../support/memoize.ts';
+import type { CheckReport } from '../../checks/check.ts';
+import { userSite } from '../../checks/queries/report-sites.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
+import { isOnlyCalledIn } from '../../ir/uses.ts';
+import { isInPublishedPackage, workspaceImportersOf } from '../../project/package-index.ts';
+import { loadModule } from '../../project/parse.ts';
+import type { FailureFate, Footprint } from '../../result.ts';
+import { commitLinesOf } from '../findings/commits.ts';
+import { asksForRecovery, footprintOf } from '../footprint.ts';
+import { lineKeyOf } from '../line-key.ts';
+import type { Run } from '../runs/run-checks.ts';
+import { callerOutcomesIn, type CallerOutcomes } from './caller-outcomes.ts';
+import { nearestImportersOf, type ExaminedFile, type Importers } from './importers.ts';
+import { savedKeyOf } from './saved-lines.ts';
+
+interface Context {
+  readonly run: Run;
+  readonly linted: ExaminedFile;
+  readonly importers: () => Importers;
+}
+
+/** A line as the importers know it. They are analysed with the saved file, and not an editor's text. */
+const savedLineAt = (site: Site, { linted }: Context): string | undefined =>
+  savedKeyOf(linted, lineKeyOf(userSite(site).at));
+
+const savedCommitsOf = (report: CheckReport, { run, linted }: Context): string[] =>
+  commitLinesOf(report, run).flatMap((commit) => savedKeyOf(linted, commit) ?? []);
+
+/** What the importers do when the call of a report fails, or the commit of its transaction. */
+function outcomesAfter(report: CheckReport, context: Context): CallerOutcomes {
+  const calls = [savedLineAt(report.call, context), ...savedCommitsOf(report, context)];
+  return callerOutcomesIn(context.importers().footprints, ({ call }) => calls.includes(lineKeyOf(call)));
+}
+
+/** A route or a consumer's handler is called by its framework, and not by an importer. */
+const isCalledByFramework = ({ call }: CheckReport, { run }: Context): boolean =>
+  run.repeated.has(entrySiteOf(call));
+
+/** A published package has callers that the project does not show. */
+const mayHaveOutsideCallers = ({ linted: { file, root } }: Context): boolean =>
+  root === undefined || isInPublishedPackage(file, root);
+
+/**
+ * Whether a handler only returns a status, and the importers recover because of it:
+ *
+ *   catch (error) { if (isFenced(error)) throw error; return false; } // publish.js
+ *   if (!(await publish(record))) process.exit(1);                    // main.js
+ *
+ * All outermost callers must recover: a script that exits does not excuse a service that ignores the status.
+ *
+ * The importers also decide about a handler whose successful abort shows that the producer works. They may
+ * exit when that abort fails, and a scheduler's next run may make up for the failed one.
+ */
+function isStatusHeeded(report: CheckReport, context: Context): boolean {
+  const { kind, detail, origin, client, dropsInLoop, site } = report;
+  if (kind !== 'swallowed') return false;
+  const returnsStatus = detail === 'status';
+  const isUsable =
+    origin?.followsAbort === true && profileOf(client).behaviour.abortProves.includes('usable');
+  const isLeftToCallers =
+    returnsStatus || (isUsable && !dropsInLoop && !isCalledByFramework(report, context));
+  if (!isLeftToCallers) return false;
+
+  const { exist, isComplete } = context.importers();
+  const handler = savedLineAt(site, context);
+  // If the importers cannot be judged, any of them may heed the status.
+  if (!isComplete || handler === undefined) return exist && returnsStatus;
+
+  const { failures, outermostFiles } = outcomesAfter(report, context);
+  // An importer's run executes the same handler, and reports it unless the importer recovers.
+  const reportsHandler = ({ reports }: Footprint): boolean =>
+    reports.some((other) => asksForRecovery(other) && other.at === handler);
+  // A route that keeps the producer, and at most turns the status into its response.
+  const onlyResponds = (failure: FailureFate): boolean =>
+    failures.includes(failure) && failure.keeping?.isFinal === true && !failure.keeping.reaction;
+  const isIgnored = outermostFiles.some(
+    (footprint) => reportsHandler(footprint) || (returnsStatus && footprint.failures.some(onlyResponds)),
+  );
+  return outermostFiles.length > 0 && !isIgnored;
+}
+
+/** Whether each importer calls a function, and none passes it on, as in `subscribe('orders', publish)`. */
+function isOnlyCalledByImporters({ entry }: FailureFate, context: Context): boolean {
+  const { file, root, parser } = context.linted;
+  const name = context.run.project.linted.functions.find(({ at }) => at === entry)?.name;
+  if (name === undefined || root === undefined || mayHaveOutsideCallers(context)) return false;
+  return workspaceImportersOf(file, root).every((importer) => {
+    const module = loadModule(importer, parser);
+    return module !== undefined && isOnlyCalledIn(module, name);
+  });
+}
+
+/**
+ * Whether an error leaves a transaction open, and every caller then exits or replaces the producer. Either
+ * ends the transaction:
+ *
+ *   await begin(); producer.produce(…); await commit(); // publish.js
+ *   publish(records).catch(() => process.exit(1));      // main.js
+ */
+function isTransactionEnded(report: CheckReport, context: Context): boolean {
+  if (report.kind !== 'left-open' || report.detail !== 'throws') return false;
+  const { footprints, isComplete } = context.importers();
+  if (!isComplete) return false;
+
+  const isOfTransaction = (commits: readonly string[]) => (failure: FailureFate) =>
+    failure.commits.some((commit) => commits.includes(commit));
+  const { failures, outermost } = callerOutcomesIn(
+    footprints,
+    isOfTransaction(savedCommitsOf(report, context)),
+  );
+  if (failures.length === 0 || !failures.every(({ isEnded }) => isEnded)) return false;
+  // Other errors, such as the application's own, may still leave the transaction open.
+  if (outermost.some(({ isLeftOpen }) => isLeftOpen)) return false;
+
+  // The file's own entry points must end it too, unless only those importers call them.
+  return footprintOf(context.run)
+    .failures.filter(isOfTransaction(commitLinesOf(report, context.run)))
+    .every(
+      (failure) =>
+        failure.isEnded || (failure.hasUnknownCallers && isOnlyCalledByImporters(failure, context)),
+    );
+}
+
+/**
+ * Whether an abort follows a commit that may have succeeded, and every caller recovers if that abort fails:
+ *
+ *   catch (error) { await tx.abort(); throw error; } // relay.js
+ *   relay().catch(() => process.exit(1));            // main.js
+ *
+ * An importer's run executes the same abort, and reports it unless the importer recovers.
+ */
+function isFailedAbortHandled(report: CheckReport, context: Context): boolean {
+  if (report.kind !== 'abort-after-commit' || report.detail !== 'doubt') return false;
+  if (isCalledByFramework(report, context) || mayHaveOutsideCallers(context)) return false;
+  if (!context.importers().isComplete) return false;
+
+  const commits = savedCommitsOf(report, context);
+  const { outermostFiles } = outcomesAfter(report, context);
+  const isReportedThere = outermostFiles
+    .flatMap(({ reports }) => reports)
+    .some((other) => other.kind === report.kind && other.commits.some((commit) => commits.includes(commit)));
+  return outermostFiles.length > 0 && !isReportedThere;
+}
+
+/**
+ * Whether an exported function stays blocked after a failure, but no importer is seen to call it again. This
+ * importer does, so the report stays:
+ *
+ *   return (tail = tail.then(() => transact(record)));       // publisher.js
+ *   app.post('/orders', (request) => publish(request.body)); // server.js
+ */
+function isNeverCalledAgain({ needsImporter, site }: CheckReport, context: Context): boolean {
+  if (!needsImporter) return false;
+  const blocker = savedLineAt(site, context);
+  return !context
+    .importers()
+    .footprints.flatMap(({ reports }) => reports)
+    .some(({ kind, at }) => kind === 'blocked' && at === blocker);
+}
+
+export function withoutSettledReports(run: Run, linted: ExaminedFile): Run {
+  const context = { run, linted, importers: lazy(() => nearestImportersOf(linted, new Map())) };
+  const heeded = run.reports.filter((report) => isStatusHeeded(report, context));
+  const isSettled = (report: CheckReport): boolean =>
+    heeded.includes(report) ||
+    isTransactionEnded(report, context) ||
+    isFailedAbortHandled(report, context) ||
+    isNeverCalledAgain(report, context);
+  const reports = run.reports.filter((report) => !isSettled(report));
+  if (reports.length === run.reports.length) return run;
+  return { ...run, reports, unjudged: context.importers().isComplete ? [] : heeded };
+}
