@@ -134,7 +134,7 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     cause:
       'The path ends at the wrong begin. The extracted handler is entered by itself, and shows a second real mistake.',
   },
-  'known-misses/sensor-fusion.ts': {
+  'known-misses/retry-beside-unknown-rxjs-operators.ts': {
     changes: { 'log-and-rethrow': '+left-open' },
     cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
   },
