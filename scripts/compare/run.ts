@@ -30,8 +30,8 @@ Options:
       --against REVISION   build that revision too, and print the reports, notes and fixes
                            that differ; also accepts the folder of a built checkout
       --checkouts FOLDER   take the repositories from FOLDER/OWNER+NAME instead of cloning
-      --slips              also check each large project with each of its planted mistakes, and
-                           count those of the three main rules and the retries separately
+      --plant-mistakes     also insert each large project's labelled mistakes, one at a time,
+                           and count how many are reported
   -h, --help               show this help
 
 Clones and builds are kept in ${CACHE}.
@@ -129,14 +129,17 @@ try {
     options: {
       against: { type: 'string' },
       checkouts: { type: 'string' },
-      slips: { type: 'boolean', default: false },
+      'plant-mistakes': { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h' },
     },
   });
-  if (values.slips && values.against !== undefined) throw new Error('--slips does not work with --against.');
+  const plantsMistakes = values['plant-mistakes'];
+  if (plantsMistakes && values.against !== undefined) {
+    throw new Error('--plant-mistakes does not work with --against.');
+  }
   const projects = selectProjects(positionals, values.checkouts);
   if (values.help) console.log(HELP);
-  else if (values.against === undefined) await printAccuracy(projects, values.checkouts, values.slips);
+  else if (values.against === undefined) await printAccuracy(projects, values.checkouts, plantsMistakes);
   else await printDifferences(projects, buildOf(values.against));
 } catch (error) {
   console.error(`compare: ${messageOf(error)}\nTry: npm run compare -- --help`);

@@ -1,6 +1,6 @@
 /*
  * The limits that can make the analysis skip a file, a caller or an entry point, or stop one early. Raising
- * one checks more code and takes longer: measure both with `npm run compare -- large --slips`.
+ * one checks more code and takes longer: measure both with `npm run compare -- large --plant-mistakes`.
  *
  * "Notice" says how the user learns that the limit has left something out. A `step-limit` note and a report
  * of `require-complete-analysis` both fail `--error-on-unchecked`. results/notes/unreached-calls.ts says

@@ -33,7 +33,7 @@ const andGuard = ({ isAbortUnguarded }: Finding): string =>
 const guardSentence = ({ isAbortUnguarded }: Finding): string =>
   isAbortUnguarded ? " Catch and log the abort's own error." : '';
 
-/** How to answer a refused abort. That is the simplest correction, so it comes first. */
+/** What to do if the abort fails. That is the simplest correction, so it comes first. */
 function answerToRefusal(finding: Finding): string {
   if (!finding.isAbortUnguarded) return 'Recover if the abort fails, or abort only before the commit.';
 

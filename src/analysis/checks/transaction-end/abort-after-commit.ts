@@ -1,8 +1,8 @@
 /*
  * Rule: no-abort-after-commit
  *
- * Reports an abort after a commit that has succeeded, or after one that is in doubt if the program does not
- * answer the abort's refusal.
+ * Reports an abort after a commit that has succeeded, or after one that is in doubt. The client refuses the
+ * latter, so it is accepted if the program recovers when the abort fails.
  *
  * Reported:
  *   try { await tx.send(record); await tx.commit(); } catch (error) { await tx.abort(); throw error; }

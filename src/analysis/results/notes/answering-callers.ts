@@ -1,10 +1,10 @@
 /*
- * Withdraws the report on an abort after a failed commit, if every caller answers the abort's refusal:
+ * Withdraws the report on an abort after a failed commit, if every caller recovers when that abort fails:
  *
  *   catch (error) { await tx.abort(); throw error; } // relay.js
  *   relay().catch(() => process.exit(1));            // main.js
  *
- * The importer's own run executes the same abort. If that run does not report it, the importer has answered.
+ * The importer's own run executes the same abort. If that run does not report it, the importer recovers.
  */
 import type { CheckReport } from '../../checks/check.ts';
 import { entrySiteOf } from '../../domain/sites.ts';

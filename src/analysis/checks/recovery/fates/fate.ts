@@ -32,7 +32,7 @@ const FATES = {
   unknown: {},
   /** It is kept, and its abort has succeeded, which with librdkafka shows that it still works. */
   usable: { isUnrecovered: true },
-  /** The same, and the program answers a refusal of that abort, so it keeps only a producer that works. */
+  /** The same, and the program would recover if that abort failed, so it keeps only a producer that works. */
   checked: {},
   /** It is kept, but the failure stops what would make the next call, as `server.close()` does. */
   stopped: { isUnrecovered: true, isKeptInCall: true },

@@ -1,6 +1,6 @@
 /*
  * Records what a program does when the abort after a failed call is refused. A client refuses it after
- * fencing and while a commit is in doubt, so a program that answers the refusal has handled those errors:
+ * fencing and while a commit is in doubt, so a program that recovers from a failed abort has handled both:
  *
  *   catch (error) { await tx.abort().catch(() => process.exit(1)); throw error; }
  */
