@@ -45,9 +45,9 @@ it.each(MISTAKES)('reports the mistake of %s, except as known', async (folder, {
   expect(rules.some((rule) => RULES[kind].includes(rule))).toBe(knownMiss === undefined);
 });
 
-it.each(['README.md', 'docs/development/measurements.md'])('gives the figures of %s', (page) => {
+it('gives the figures of the measurements', () => {
   const found = MISTAKES.filter(([, { knownMiss }]) => knownMiss === undefined);
-  const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8');
+  const text = readFileSync(new URL('../../../docs/development/measurements.md', import.meta.url), 'utf8');
 
   expect(text).toContain(`${SERVICES.length} services of several files`);
   expect(text).toContain(`${found.length} of ${MISTAKES.length} planted mistakes`);

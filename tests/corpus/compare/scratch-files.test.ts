@@ -26,30 +26,25 @@ it.each(Object.entries(LABELS))('reports the labelled mistakes of %s, except as 
   }).toEqual({ missed: labels.filter(({ knownMiss }) => knownMiss !== undefined), unlabelled: [] });
 });
 
-it('gives the figures of the README and of the measurements', () => {
+it('gives the figures of the measurements', () => {
   const mistakes = Object.entries(LABELS).flatMap(([file, labels]) =>
     labels
       .filter(({ knownFalse }) => knownFalse === undefined)
       .map(({ knownMiss }) => ({ file, isFound: knownMiss === undefined })),
   );
-  const scoreOf = (prefix: string): string => {
-    const set = mistakes.filter(({ file }) => file.startsWith(prefix));
-    return `${set.filter(({ isFound }) => isFound).length} of ${set.length}`;
-  };
+  const found = mistakes.filter(({ isFound }) => isFound);
   const isReported = (file: string): boolean => strictReportsOn(file).length > 0;
   const missed = mistakes.filter(({ isFound }) => !isFound);
   const missedBesideError = missed.filter(({ file }) => isReported(file)).length;
   const others = Object.keys(LABELS).filter((name) => !mistakes.some(({ file }) => file === name));
   const byMainRules = others.filter((file) => mainReportsOn(file).length > 0).length;
-  const pageText = (page: string): string =>
-    readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8').replaceAll(/ +/g, ' ');
-  const measurements = pageText('docs/development/measurements.md');
+  const measurements = readFileSync(
+    new URL('../../../docs/development/measurements.md', import.meta.url),
+    'utf8',
+  );
 
-  for (const text of [pageText('README.md'), measurements]) {
-    expect(text).toContain(scoreOf(''));
-    expect(text).toContain(`${missed.length} misses, ${missedBesideError} are in a file`);
-    expect(text).toContain(`${byMainRules} of the ${others.length} files`);
-  }
-  expect(measurements).toContain(scoreOf('t'));
+  expect(measurements).toContain(`| ${found.length} of ${mistakes.length} `);
+  expect(measurements).toContain(`${missed.length} misses, ${missedBesideError} are in a file`);
+  expect(measurements).toContain(`${byMainRules} of the ${others.length} files`);
   expect(measurements).toContain(`an error in ${others.filter(isReported).length - byMainRules} more`);
 });

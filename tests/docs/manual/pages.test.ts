@@ -298,12 +298,13 @@ describe('README.md', () => {
     );
   });
 
-  it('shows the output of check for its first example, up to the marked cut', async () => {
+  it('has a first example whose report docs/cli.md shows, up to the marked cut', async () => {
     const { out } = await invoked(['check'], project({ 'orders.js': resend }));
-    const [shown = '', rest] = blocks.find(({ language }) => language === 'text')?.code.split('[…]') ?? [];
+    const [report] = blocksUnder(textOf('docs/cli.md'), 'Reading a report');
+    const [shown = '', rest] = report?.code.split('[…]') ?? [];
 
     expect(shown).toContain(' 1. the send fails');
-    expect([out.slice(0, shown.length), rest]).toEqual([shown, '\n']);
+    expect([out.slice(0, shown.length), rest?.trim()]).toEqual([shown, '']);
   });
 
   /** The first fix of a program's first report, and the program after it. */
