@@ -1,4 +1,4 @@
-// Checks the analysis against runs of generated programs; docs/development/testing.md says what fails the
+// Checks the analysis against runs of generated programs; tests/README.md says what fails the
 // check.
 //
 //   npm run prove -- [--programs 3000] [--client kafkajs] [--seed 20310] [--choices 24] [--workers 2]

@@ -44,6 +44,7 @@ const documents = [
   'CONTRIBUTING.md',
   'SECURITY.md',
   '.changeset/README.md',
+  'tests/README.md',
   'tests/system/broker/fault-table.md',
   ...markdownIn('docs'),
   ...markdownIn('examples'),
