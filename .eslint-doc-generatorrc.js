@@ -1,5 +1,5 @@
 import { format, resolveConfig } from 'prettier';
-import { withErrorTable } from './scripts/docs/mistake-errors.ts';
+import { withErrorCategories } from './scripts/docs/mistake-errors.ts';
 import { withRecipeLinks } from './scripts/docs/recipe-links.ts';
 import { splitIntoGroups } from './scripts/docs/rule-groups.ts';
 
@@ -19,7 +19,7 @@ export default {
   ruleDocNotices: ['configs', 'fixableAndHasSuggestions'],
   ruleListSplit: splitIntoGroups,
   postprocess: async (content, path) =>
-    format(withErrorTable(withRecipeLinks(content), path), {
+    format(withErrorCategories(withRecipeLinks(content), path), {
       ...(await resolveConfig(path)),
       parser: 'markdown',
     }),

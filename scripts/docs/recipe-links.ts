@@ -21,5 +21,5 @@ export const withRecipeLinks = (page: string): string =>
     .replace(/^📖 .*\n+/mu, '')
     .replace(
       HEADER_END,
-      `📖 [Recovering after an error](../recovery.md) has the publisher recipe. Whole programs: ${links.join(', ')}.\n\n${HEADER_END}`,
+      `📖 [Recovering after an error](../recovery.md). Recipes: ${links.join(', ')}.\n\n${HEADER_END}`,
     );

@@ -75,6 +75,15 @@ const ROW_HEAD = [
   'Platformatic: `apiId`, class',
 ];
 
+/** One line for each category that has errors which KIP-1050 does not list. */
+function otherErrorsByCategory(): string[][] {
+  const others = rows.filter(({ inKip }) => !inKip);
+  return [...Map.groupBy(others, categoryCell)].map(([category, members]) => [
+    category,
+    list(members.map(({ id }) => code(id))),
+  ]);
+}
+
 function overrideCells({ clients, rows: ids, field, category, reason }: CategoryOverride): string[] {
   const errors = ids?.map(code).join(' or ') ?? 'Any';
   return [
@@ -144,12 +153,9 @@ ${table(
 ## Other errors
 
 KIP-1050 does not list these. Each takes the category of its superclass, or is application-recoverable if no superclass
-has one.
+has one. The [\`taxonomy\` command](../cli.md#taxonomy) prints each client's spelling, and also finds an error by that spelling.
 
-${table(
-  ROW_HEAD,
-  rows.filter(({ inKip }) => !inKip).map((row) => rowCells(row)),
-)}
+${table(['Category', 'Errors'], otherErrorsByCategory())}
 
 ## Overrides
 
