@@ -6,4 +6,4 @@ import { wordsIn } from './words.ts';
  * remove a report.
  */
 export const looksLikeStream = (name: string): boolean =>
-  /^(?:stream|readable|reader|parser|source)$/.test(wordsIn(name).at(-1) ?? '');
+  /^(?:stream|readable|reader|parser)$/.test(wordsIn(name).at(-1) ?? '');

@@ -14,7 +14,7 @@ const program = (code: string): string => `import { Readable } from 'node:stream
   import { parse, rows } from 'rows';
   ${EXITING_PUBLISHER}
   function* pages(records) { yield* records; }
-  export async function run(records, list: string[], other, source) { const stream = Readable.from(records); ${code} }`;
+  export async function run(records, list: string[], other, reader) { const stream = Readable.from(records); ${code} }`;
 
 const inTransaction = (code: string): string =>
   program(`await transact(async (tx) => { const send = (record) => tx.send(record); ${code} });`);
@@ -45,20 +45,23 @@ describe('transactions in the helpers of a stream', () => {
     ["await createReadStream('a').pipe(parse()).forEach(publish);"],
     ["return createReadStream('a').pipe(parse()).forEach(publish);"],
     ["await createReadStream('a').pipe(parse()).forEach(publish).catch(console.error);"],
-    ['await source.forEach(publish);'],
-    ['await source.pipe(parse()).forEach(publish);'],
+    ['await reader.forEach(publish);'],
+    ['await reader.pipe(parse()).forEach(publish);'],
     ['await other.openStream().forEach(publish);'],
     ['await other.forEach(publish, { concurrency: 1 });'],
     ['await records.forEach((record) => publish(record));', OVERLAP],
-    ['await source.body.items.forEach((record) => publish(record));', OVERLAP],
-    ['source = await rows(); await source.forEach((record) => publish(record));', OVERLAP],
+    ['await other.source.forEach((record) => publish(record));', OVERLAP],
+    // RxJS has a `pipe()` too, and its `forEach()` does not await the callback.
+    ['await other.source.pipe(parse()).forEach(publish);', OVERLAP],
+    ['await reader.body.items.forEach((record) => publish(record));', OVERLAP],
+    ['reader = await rows(); await reader.forEach((record) => publish(record));', OVERLAP],
     ['await rows().find({}).forEach((record) => publish(record));', OVERLAP],
     ['await other.map(publish).toArray();'],
-    ['await source.map((record) => parse(record)).forEach(publish);'],
+    ['await reader.map((record) => parse(record)).forEach(publish);'],
     ['await other.forEach(publish, { concurrency: 4 });', OVERLAP],
     ['await list.forEach((record) => publish(record));', OVERLAP],
     ['await JSON.parse(other).forEach((record) => publish(record));', OVERLAP],
-    ['if (source.length > 0) await source.forEach((record) => publish(record));', OVERLAP],
+    ['if (reader.length > 0) await reader.forEach((record) => publish(record));', OVERLAP],
     ['other.forEach((record) => publish(record));', OVERLAP],
   ]);
 });
