@@ -40,7 +40,7 @@ function answerToRefusal(finding: Finding): string {
   // A consumer is told to exit instead. A timer, a route or an error-first callback is not told to rethrow.
   const isRethrowRight = !servesConsumer(finding) && !finding.isLastHandler && !finding.isInRoute;
   return isRethrowRight && !isInErrorCallback(finding)
-    ? "Catch the abort's own error, recover from it, and rethrow the first."
+    ? "Catch the abort's own error, and still rethrow the commit's error."
     : "Catch the abort's own error, and recover from it.";
 }
 

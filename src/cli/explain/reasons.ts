@@ -69,6 +69,6 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   'dead-letter': () => 'this call counts as a dead letter for the failed record',
   'no-retries': () => 'this consumer has no retries, so it restarts from the committed offsets',
   'answered-refusal': () =>
-    'the client refuses this abort while the commit is in doubt, and the program answers that',
+    'the client refuses this abort while the commit is in doubt, and the program then recovers',
   'clean-up-abort': () => 'this abort only cleans up, and the error is handled after it',
 };

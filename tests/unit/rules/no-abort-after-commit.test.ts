@@ -178,7 +178,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, and still rethrow the commit's error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 8,
           column: 11,
           endLine: 8,
@@ -250,7 +250,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, and still rethrow the commit's error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 10,
           column: 22,
           endLine: 10,
@@ -293,7 +293,7 @@ export async function finish() {
         {
           messageId: 'inDoubt',
           message:
-            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "The commit on line 4 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, and still rethrow the commit's error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 6,
           column: 62,
           endLine: 6,
@@ -343,7 +343,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "The commit on line 6 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, and still rethrow the commit's error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 8,
           column: 11,
           endLine: 8,

@@ -52,6 +52,6 @@ it('leaves out the category of the error, and no step, if a message is still too
   );
 
   expect(reports.find(({ rule }) => rule === 'no-abort-after-commit')?.message).toBe(
-    `The commit at ${helper}:1 may have succeeded despite ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, recover from it, and rethrow the first. ${ALWAYS} ${replacementAdvice('disconnect')}`,
+    `The commit at ${helper}:1 may have succeeded despite ERR__TIMED_OUT, and this abort cannot undo it. Catch the abort's own error, and still rethrow the commit's error. ${ALWAYS} ${replacementAdvice('disconnect')}`,
   );
 });

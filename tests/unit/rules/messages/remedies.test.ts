@@ -27,7 +27,7 @@ export async function announce(record) {
 }`),
     ).toEqual([
       'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`. Use another producer for sends outside a transaction.',
-      "kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, recover from it, and rethrow the first. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+      "kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, and still rethrow the commit's error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
     ]);
   });
 

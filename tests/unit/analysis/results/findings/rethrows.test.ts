@@ -17,7 +17,7 @@ describe('an unguarded abort after a commit', () => {
 
   it('is told to rethrow in a function that has a caller', () => {
     expect(helpFor(kafkajs(`export async function publish(record) { ${TRANSACTION} }`))).toEqual([
-      `${CATCH}, recover from it, and rethrow the first. ${ALWAYS} ${replacementAdvice('disconnect')}`,
+      `${CATCH}, and still rethrow the commit's error. ${ALWAYS} ${replacementAdvice('disconnect')}`,
     ]);
   });
 
