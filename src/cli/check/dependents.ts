@@ -15,7 +15,7 @@ import { contextOf, readSourceFile, reasonNotToParse, type SourceFile } from '..
 function uncommittedTest(cwd: string, changed: ReadonlySet<string>): (path: string) => boolean {
   const folder = realPathOf(cwd);
   const tracked = new Set(listedByGit(folder, ['--cached'])?.map((name) => resolve(folder, name)));
-  const isCommit = [...changed].some((path) => tracked.has(path));
+  const isCommit = !changed.isDisjointFrom(tracked);
   return (path) => isCommit && !tracked.has(realPathOf(path));
 }
 

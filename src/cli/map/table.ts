@@ -135,9 +135,7 @@ function cellOf(call: RecordedCall<Finding>, category: Category, context: Contex
   const groups = new Map<string, { rows: ErrorName[]; ways: readonly Path[] }>();
   for (const { row, verdict, ways, reports } of rows) {
     const key = `${verdict} ${pathsKey(ways)} ${reports.join()}`;
-    const group = groups.get(key);
-    if (group) group.rows.push(row);
-    else groups.set(key, { rows: [row], ways });
+    groups.getOrInsert(key, { rows: [], ways }).rows.push(row);
   }
   // An abort raises no abortable error (KIP-1050), so a test for one is shown in the cell that would be
   // empty.

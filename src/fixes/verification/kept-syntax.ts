@@ -74,11 +74,9 @@ export function changesKeptCode(before: Source, after: Source, changed: ChangedT
   return keptStretches(before.text, changed).some((stretch) => isChanged(before.ast, stretch));
 }
 
-const nodesByStart = oncePer((source: Source): ReadonlyMap<number, readonly TSESTree.Node[]> => {
-  const nodes = new Map<number, TSESTree.Node[]>();
-  for (const node of nodesIn(source, source.ast)) nodes.getOrInsert(node.range[0], []).push(node);
-  return nodes;
-});
+const nodesByStart = oncePer((source: Source): ReadonlyMap<number, readonly TSESTree.Node[]> =>
+  Map.groupBy(nodesIn(source, source.ast), ({ range }) => range[0]),
+);
 
 /**
  * Whether the kept code has the same syntax once the unused declarations are removed too, which verification

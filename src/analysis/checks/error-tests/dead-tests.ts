@@ -86,7 +86,7 @@ function seesAllErrors(
   return (
     record.site.at.file === interpreter.project.linted.file &&
     !mayGetNestedErrors(interpreter, record) &&
-    ![...record.entries].some((entry) => escapingEntries.has(entry))
+    record.entries.isDisjointFrom(escapingEntries)
   );
 }
 

@@ -132,7 +132,7 @@ export function errorBranches(
         const seesOtherErrors = [...handlers].some(
           (handler) => handler && interpreter.applicationErrorHandlers.has(handler),
         );
-        const isMeantForOtherContext = !followsSend && [...places].some((at) => liveTests.has(at));
+        const isMeantForOtherContext = !followsSend && !places.isDisjointFrom(liveTests);
         // Several sites can have one key. The branch is never true only if that holds for each of them.
         const isNeverTrue =
           !canBeTrue &&

@@ -117,7 +117,7 @@ export const neverConnected: Check = ({ interpreter, report }) => {
     },
     finish() {
       // A file that leaves its first producer for unseen code to connect may be only a part of the program.
-      if ([...atLoad].some((producer) => producers.has(producer))) firstSends.clear();
+      if (!atLoad.isDisjointFrom(producers)) firstSends.clear();
       for (const [producer, found] of producers) {
         if (!found) continue;
         const fields = privateFieldsOf(interpreter, producer);

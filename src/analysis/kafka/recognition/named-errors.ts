@@ -42,9 +42,7 @@ function usesName(module: IrModule, names: ReadonlySet<string>, test: (name: str
   const used = new Set([names, ...helpers.map((helper) => helper.names)].flatMap((set) => [...set]));
   if ([...used].some(test)) return true;
   // `const RETRIABLE = ['TimeoutException']` makes `RETRIABLE` a holder of that name.
-  return [...module.aliases].some(
-    ([name, holders]) => test(name) && [...holders].some((holder) => names.has(holder)),
-  );
+  return [...module.aliases].some(([name, holders]) => test(name) && !holders.isDisjointFrom(names));
 }
 
 /** Whether a function names an exception of KIP-1050 by its Java name, anywhere in its body. */

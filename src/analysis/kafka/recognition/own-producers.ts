@@ -189,7 +189,7 @@ export class OwnProducers {
   get assumptions(): Assumptions {
     const all = [...this.#lookalikes.values()].filter((lookalike) => lookalike !== undefined);
     const wrappers = new Set(
-      all.filter(({ calls }) => [...calls].some((site) => this.#delegating.has(site))).map(({ at }) => at),
+      all.filter(({ calls }) => !calls.isDisjointFrom(this.#delegating)).map(({ at }) => at),
     );
 
     const assumptions = new Map<Location, Shape>();

@@ -21,8 +21,7 @@ function placeWithDetails(note: Note, printed: string): string {
 }
 
 export function noteGroups(notes: readonly Note[]): NoteGroup[] {
-  const byCause = new Map<string, Note[]>();
-  for (const note of notes) byCause.getOrInsert(note.message.replace(DETAIL, ''), []).push(note);
+  const byCause = Map.groupBy(notes, ({ message }) => message.replace(DETAIL, ''));
   return Array.from(byCause.values(), (group) => {
     const message = group[0]?.message ?? '';
     const places = group.slice(0, MAX_PLACES).map((note) => placeWithDetails(note, message));

@@ -46,10 +46,10 @@ function groupsOf<Call extends UncheckedCall>(
   calls: readonly Call[],
   files: CheckedFiles,
 ): { readonly first: Call; readonly at: FileLine; readonly places: string[] }[] {
-  const groups = new Map<string, Call[]>();
-  for (const call of calls.filter(({ at }) => files.has(at.file))) {
-    groups.getOrInsert(`${lineKeyOf(call.callee?.at ?? call.at)} ${CHECKS[call.concern]}`, []).push(call);
-  }
+  const groups = Map.groupBy(
+    calls.filter(({ at }) => files.has(at.file)),
+    (call) => `${lineKeyOf(call.callee?.at ?? call.at)} ${CHECKS[call.concern]}`,
+  );
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
     const places = [...new Set(group.map(({ at }) => files.spell(at)))].sort(
