@@ -5,7 +5,7 @@ import { closeNames } from '../../support/syntax/close-names.ts';
 import { enclosingCatch } from '../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { memberName } from '../../support/syntax/static-name.ts';
-import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.ts';
+import { rowNamedBy, type RowId } from '../../taxonomy/index.ts';
 import { SAFE, UNRESOLVED } from '../applicability.ts';
 import { limited, named, type Candidate, type FixContext } from '../candidate.ts';
 import { inserted, replaced } from '../editing/change.ts';
@@ -59,13 +59,6 @@ function errorsReachingTest({ analysis, finding }: FixContext): readonly ErrorVa
   return [...tables].flatMap((table) => variantsIn(table, table.raised));
 }
 
-/** The row of the taxonomy that a protocol code or name, a librdkafka constant or a Java class stands for. */
-export function rowNamed(value: unknown): RowId | undefined {
-  if (typeof value === 'number') return rowByProtocolCode(value)?.id;
-  if (typeof value !== 'string') return undefined;
-  return isRowId(value) ? value : rowByProtocolName(value.replace(/^ERR_/, ''))?.id;
-}
-
 /** @param layer - 0 for the error itself, and 1 for its cause. */
 const fieldAt = (variant: ErrorVariant, layer: number, name: string): string | number | boolean | undefined =>
   variant.layers[layer]?.fields[name];
@@ -76,7 +69,7 @@ function respelled(context: FixContext): Candidate<MessageIds>[] {
   const node = expectedIn(context.finding.node);
   const property = quoted?.['property'];
   if (node.type !== T.Literal || property === undefined) return [];
-  const meant = rowNamed(node.value);
+  const meant = rowNamedBy(node.value);
   const arrivals = errorsReachingTest(context);
   const exact = meant && spellingOf(arrivals, meant, property, typeof node.value);
   // kafkajs uses old protocol versions, in which a fenced producer gets INVALID_PRODUCER_EPOCH.
@@ -114,7 +107,7 @@ export function nearSpelling(
   property: string,
   text: string,
 ): string | undefined {
-  if (rowNamed(text)) return undefined;
+  if (rowNamedBy(text)) return undefined;
   const values = new Set(variants.map(({ layers: [{ fields }] }) => fields[property]));
   if (values.has(text)) return undefined;
   const names = [...values].filter((value) => typeof value === 'string');

@@ -9,8 +9,8 @@ import {
   type ErrorVariant,
 } from '../../clients/index.ts';
 import { similarTable } from '../../fixes/repairs/code-table.ts';
-import { nearSpelling, rowNamed } from '../../fixes/rules/no-dead-error-check.ts';
-import { categoryOf, type RowId } from '../../taxonomy/index.ts';
+import { nearSpelling } from '../../fixes/rules/no-dead-error-check.ts';
+import { categoryOf, rowNamedBy, type RowId } from '../../taxonomy/index.ts';
 import { constantAccess, errorSpellingOf, type ErrorSpelling } from './error-spelling.ts';
 import { withRecovery } from './recovery-advice.ts';
 import type { Advice } from './remedies.ts';
@@ -120,7 +120,7 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
   if (variants.some(({ inner }) => inner?.some(matches))) return 'Search the nested errors with `findBy()`.';
 
   const near = typeof value === 'string' && !isClass ? nearSpelling(variants, property, value) : undefined;
-  return respellingAdvice(finding, property, rowNamed(value), near);
+  return respellingAdvice(finding, property, rowNamedBy(value), near);
 }
 
 /** Advice for a value that the caught error itself can have. */

@@ -13,14 +13,13 @@ import { classNameOf } from '../../kafka/errors/evaluation.ts';
 import {
   categoryDoc,
   categoryOf,
-  isRowId,
   REPEATED_ABORT,
   RETRIABLE_CATEGORIES,
   rowByProtocolCode,
   rowByProtocolName,
+  rowNamedBy,
   type Category,
   type Operation,
-  type RowId,
 } from '../../../taxonomy/index.ts';
 import { applicationErrorNamesOf } from '../../engine/errors/application-error-names.ts';
 
@@ -107,12 +106,6 @@ export const isOwnField = (interpreter: Interpreter, { property, expected }: Que
   NAMING.has(property)
     ? expected !== undefined && applicationErrorNamesOf(interpreter).has(expected)
     : interpreter.project.propertyWriters(property).length > 0;
-
-function rowNamedBy(expected: Question['expected']): RowId | undefined {
-  if (typeof expected === 'number') return rowByProtocolCode(expected)?.id;
-  if (typeof expected !== 'string') return undefined;
-  return isRowId(expected) ? expected : rowByProtocolName(expected.replace(/^ERR_/, ''))?.id;
-}
 
 /**
  * The field names, class names, strings and patterns in a test, joined by spaces. A known error code is
