@@ -8,7 +8,7 @@
 import type { ErrorOrigin } from '../../domain/errors.ts';
 import { entrySiteOf, isWithin, type Site } from '../../domain/sites.ts';
 import type { State } from '../../domain/state.ts';
-import type { Value } from '../../domain/values.ts';
+import { isRejected, type Value } from '../../domain/values.ts';
 import type { Interpreter, SharedTarget } from '../../engine/interpreter.ts';
 import { accessedName, allInstructionsOf } from '../../ir/uses.ts';
 import type { DetailOf } from '../finding-kind.ts';
@@ -31,10 +31,6 @@ export interface BlockingWrite {
   readonly name: string;
 }
 
-const hasCommitted = ({ sessions }: State): boolean => sessions.some(({ phase }) => phase === 'committed');
-
-const isRejected = (value: Value): boolean => value.kind === 'promise' && value.isRejected;
-
 /** Its answers are final once all entry points have run. */
 export class BlockingWrites {
   readonly #bySite = new Map<Site, Write>();
@@ -53,7 +49,7 @@ export class BlockingWrites {
       return added;
     });
     write.values.add(value);
-    if (state.isOnSuccessPath) write.times.add(hasCommitted(state) ? 'after-commit' : 'before-commit');
+    if (state.isOnSuccessPath) write.times.add(state.hasCommitted ? 'after-commit' : 'before-commit');
     for (const origin of state.errors.flatMap(({ origins }) => origins)) write.failures.add(origin.site);
   }
 

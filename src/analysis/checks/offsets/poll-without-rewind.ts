@@ -146,8 +146,7 @@ export const pollWithoutRewind: Check = ({ interpreter, report, fates, records }
       batches.noteElement(state, value, target, site);
       // The project's own consumer may rewind with a number: `this.position = this.committed`.
       const isOnConsumer = isConsumer(interpreter, target);
-      advancesAfterCommit ||=
-        isOnConsumer && state.isOnSuccessPath && state.sessions.some(({ phase }) => phase === 'committed');
+      advancesAfterCommit ||= isOnConsumer && state.isOnSuccessPath && state.hasCommitted;
       const isInformation = isCount(value) || value.taint !== 0; // as in `health.lastError = error`
       if (!isInformation || state.get(target)?.keys || isOnConsumer) notePossibleRemedy(state);
     },

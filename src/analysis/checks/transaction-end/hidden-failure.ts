@@ -85,12 +85,10 @@ export const hiddenFailure: Check = (context) => {
       cleansUpLater ||= operation === 'begin' && state.sessions.some(endsEarlierTransaction);
     },
     exit(exit) {
-      const { errors, sessions } = exit.state;
+      const { errors } = exit.state;
       if (exit.kind !== 'return' || behaviourOf(exit.entry).passesErrorsOn) return;
 
-      if (errors.length === 0 && sessions.some(({ phase }) => phase === 'committed')) {
-        successes.add(resultKeyOf(exit));
-      }
+      if (errors.length === 0 && exit.state.hasCommitted) successes.add(resultKeyOf(exit));
       for (const error of errors) judge(exit, error);
     },
   };

@@ -12,7 +12,7 @@
 import { isUnidentified } from '../../../clients/derived-facts.ts';
 import { profileOf, profiles } from '../../../clients/index.ts';
 import type { Site } from '../../domain/sites.ts';
-import type { State } from '../../domain/state.ts';
+import { includesFact, type State } from '../../domain/state.ts';
 import type { Value } from '../../domain/values.ts';
 import type { Interpreter } from '../../engine/interpreter.ts';
 import { differsPerProcess } from '../../engine/calls/skipped-results.ts';
@@ -210,7 +210,7 @@ export const invalidProducer: Check = ({ interpreter, report }) => {
 
     // A test before the begin may select the other mode, unless it is known to select this one.
     const tests = facts.filter(({ term }) => !isArgument(term, site));
-    return tests.length > 0 && !tests.some(({ term, holds }) => term === mode.term && holds === mode.holds);
+    return tests.length > 0 && !includesFact(tests, mode);
   }
 
   /**

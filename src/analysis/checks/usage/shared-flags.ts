@@ -8,7 +8,7 @@
  * Neither holds for `if (!isConnected) { await producer.connect(); isConnected = true; }`.
  */
 import { entrySiteOf, type Site } from '../../domain/sites.ts';
-import { newMark, type Fact, type State } from '../../domain/state.ts';
+import { includesFact, newMark, type Fact, type State } from '../../domain/state.ts';
 import { Flag, hasFlag, partsOf, type Value } from '../../domain/values.ts';
 import type { Entry, Interpreter } from '../../engine/interpreter.ts';
 
@@ -67,8 +67,7 @@ export class SharedFlags {
   /** Records a begin, or a middleware's call of `next()`. */
   noteStart(state: State, start: Site): void {
     const passed = state.facts.filter((fact) => hasWrittenTestedState(state, fact));
-    const isPassed = (guard: Fact): boolean =>
-      passed.some(({ term, holds }) => term === guard.term && holds === guard.holds);
+    const isPassed = (guard: Fact): boolean => includesFact(passed, guard);
     this.#guards.set(start, this.#guards.get(start)?.filter(isPassed) ?? passed);
   }
 

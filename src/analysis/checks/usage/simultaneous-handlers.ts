@@ -9,7 +9,7 @@
  * is started after another has been stopped.
  */
 import { entrySiteOf, type Site } from '../../domain/sites.ts';
-import { newMark, type Fact } from '../../domain/state.ts';
+import { includesFact, newMark, type Fact } from '../../domain/state.ts';
 import { stops } from '../../domain/stopping-methods.ts';
 import { libraryNameOf, union, type Value } from '../../domain/values.ts';
 import { runsBesideOthers } from '../../engine/entry-points/concurrency.ts';
@@ -33,7 +33,7 @@ interface Start {
 }
 
 const implies = (facts: readonly Fact[], others: readonly Fact[]): boolean =>
-  others.every((other) => facts.some(({ term, holds }) => term === other.term && holds === other.holds));
+  others.every((other) => includesFact(facts, other));
 
 const areSimultaneous = (a: Start, b: Start): boolean =>
   a.caller !== b.caller &&

@@ -11,6 +11,7 @@ import { oncePer } from '../../../support/memoize.ts';
 import { reachableFrom } from '../../../support/work-list.ts';
 import type { Block, IrFunction, IrModule, Operand } from '../../ir/instructions.ts';
 import { calleeNameOf } from '../../ir/uses.ts';
+import { successorsOf } from '../../ir/liveness.ts';
 import { find, constantKeyOf, nodesOf, type Node } from '../../project/references.ts';
 import type { Project } from '../../selection/project.ts';
 import { batchOf, convertedBatchesOf, inputOf, isSameBatch, onlyValueOf, type Batch } from './batches.ts';
@@ -77,24 +78,12 @@ function valueIfEmpty(node: Node | undefined, batch: Batch): number | boolean | 
 /** The blocks that may follow a block while a batch is empty. */
 function successorsIfEmpty(block: Block, nodes: readonly Node[], batch: Batch): readonly Block[] {
   const { terminator } = block;
-  switch (terminator.op) {
-    case 'jump':
-    case 'repeat':
-      return [terminator.target];
-    case 'next':
-      return [terminator.body, terminator.done];
-    case 'resume':
-      return terminator.targets;
-    case 'branch': {
-      const test = nodes.find(({ code }) => code === terminator)?.sources.get(terminator.test);
-      // An empty list is truthy, as in `if (rows && rows.length === 0)`.
-      const outcome = isBatch(test, batch) || valueIfEmpty(test, batch);
-      if (outcome === undefined) return [terminator.yes, terminator.no];
-      return [outcome ? terminator.yes : terminator.no];
-    }
-    default:
-      return [];
-  }
+  if (terminator.op !== 'branch') return successorsOf(block);
+  const test = nodes.find(({ code }) => code === terminator)?.sources.get(terminator.test);
+  // An empty list is truthy, as in `if (rows && rows.length === 0)`.
+  const outcome = isBatch(test, batch) || valueIfEmpty(test, batch);
+  if (outcome === undefined) return [terminator.yes, terminator.no];
+  return [outcome ? terminator.yes : terminator.no];
 }
 
 /** Whether the tests of a batch's size keep its function from reaching a call while it is empty. */

@@ -14,6 +14,7 @@ import { reachable, sharedAddresses, sharedContents } from '../../domain/reachab
 import { isUninitialised, type Session } from '../../domain/sessions.ts';
 import { Site } from '../../domain/sites.ts';
 import { newMark, State, type Outcome } from '../../domain/state.ts';
+import { isRejected } from '../../domain/values.ts';
 import type { Location } from '../../ir/instructions.ts';
 import { behaviourOf } from './entry-kinds.ts';
 import { invoke, type Result } from './invoke.ts';
@@ -101,7 +102,7 @@ const isReplaced = (error: ErrorRecord): boolean => has(error, Status.Replaced);
 const holdsRejection = (state: State): boolean =>
   sharedAddresses(state)
     .flatMap((address) => contentsOf(state.heap.get(address)))
-    .some((value) => value.kind === 'promise' && value.isRejected);
+    .some(isRejected);
 
 const isClosedInLoop = (error: ErrorRecord): boolean => !!error.loop && has(error, Status.ClosedOrReplaced);
 

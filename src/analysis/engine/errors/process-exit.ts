@@ -1,6 +1,6 @@
 /* Ends the paths on which the process exits. */
 import type { Outcome } from '../../domain/state.ts';
-import { shapeOf, type Value } from '../../domain/values.ts';
+import { isRejected, shapeOf, type Value } from '../../domain/values.ts';
 import type { Invocation, Interpreter } from '../interpreter.ts';
 import { noteExit } from './late-exits.ts';
 
@@ -42,8 +42,6 @@ export function withoutImpossibleReturns(
 
   return outcomes.flatMap((outcome) => {
     const { state, value, isThrow } = outcome;
-    return isThrow || (value.kind === 'promise' && value.isRejected)
-      ? outcome
-      : assumeExit(interpreter, { state, site });
+    return isThrow || isRejected(value) ? outcome : assumeExit(interpreter, { state, site });
   });
 }

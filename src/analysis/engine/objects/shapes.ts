@@ -4,7 +4,7 @@
  */
 import { looksLikeLoggerType } from '../../name-guesses/logging.ts';
 import { State } from '../../domain/state.ts';
-import type { LazyShape, Shape } from '../../domain/values.ts';
+import { shapeOf, type LazyShape, type Shape } from '../../domain/values.ts';
 import type { Import, IrModule } from '../../ir/instructions.ts';
 import { neverReturnsWith, type TypeExpression } from '../../ir/type-expression.ts';
 import { isInstalledDeclaration } from '../../project/installed/installed-wrappers.ts';
@@ -75,7 +75,7 @@ export function memberShape(
         interpreter.values.term('unknown', [], { shape }),
         name,
       );
-      return member?.kind === 'term' ? member.shape : undefined;
+      return shapeOf(member);
     }
     default:
       return undefined;
@@ -257,10 +257,7 @@ function typeOfValue(
     ? interpreter.host.importModule(imported.specifier, module.file)
     : interpreter.variable(new State(interpreter.shared), module, name);
   const path = imported?.name === undefined ? rest : [imported.name, ...rest];
-  return path.reduce(
-    (shape, member) => memberShape(interpreter, shape, member),
-    value?.kind === 'term' ? value.shape : undefined,
-  );
+  return path.reduce((shape, member) => memberShape(interpreter, shape, member), shapeOf(value));
 }
 
 function resolve(interpreter: Interpreter, module: IrModule, type: TypeExpression): Shape | undefined {

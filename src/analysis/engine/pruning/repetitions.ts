@@ -8,9 +8,9 @@ import type { Interpreter } from '../interpreter.ts';
 import { outlinesConstant, outlinesOf, SeenTraits, type Locals } from './traits.ts';
 
 /** How the previous iteration has ended, if with an error of the client or with a commit. */
-function previousEndOf({ errors, sessions }: State): 'failure' | 'commit' | undefined {
-  if (errors[0]?.table) return 'failure';
-  return sessions.some(({ phase }) => phase === 'committed') ? 'commit' : undefined;
+function previousEndOf(state: State): 'failure' | 'commit' | undefined {
+  if (state.errors[0]?.table) return 'failure';
+  return state.hasCommitted ? 'commit' : undefined;
 }
 
 /** One execution of a loop, or the recursive calls that one activation makes at one site. */

@@ -7,7 +7,7 @@ import { cell } from '../../domain/heap.ts';
 import { looksLikeLockHandover } from '../../name-guesses/locks.ts';
 import { Site } from '../../domain/sites.ts';
 import { State } from '../../domain/state.ts';
-import { isCallable, libraryNameOf, isNullish, type Value } from '../../domain/values.ts';
+import { isCallable, isRejected, libraryNameOf, isNullish, type Value } from '../../domain/values.ts';
 import type { IrFunction } from '../../ir/instructions.ts';
 import { isOtherScope, layersAround, type Layer } from './applications.ts';
 import { addedHooksOf, isPromiseHook, stateAfterHook, type Hook } from './hooks.ts';
@@ -184,9 +184,7 @@ function statesAfter(
     return passing;
   }
   // Middleware that gives `next` to unknown code is assumed to let the request pass.
-  const returned = outcomes.filter(
-    ({ isThrow, value }) => !isThrow && !(value.kind === 'promise' && value.isRejected),
-  );
+  const returned = outcomes.filter(({ isThrow, value }) => !isThrow && !isRejected(value));
   return returned.map((outcome) => outcome.state);
 }
 

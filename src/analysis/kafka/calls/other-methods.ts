@@ -5,7 +5,7 @@ import { has, Status } from '../../domain/errors.ts';
 import { isActive, type Session } from '../../domain/sessions.ts';
 import { returning, type Outcome } from '../../domain/state.ts';
 import { stops } from '../../domain/stopping-methods.ts';
-import type { Shape, Value } from '../../domain/values.ts';
+import { shapeOf, type Shape, type Value } from '../../domain/values.ts';
 import { invalidate, caughtErrors, mark } from '../../engine/errors/error-flow.ts';
 import type { Interpreter } from '../../engine/interpreter.ts';
 import { isMadeByHandler } from '../../engine/calls/observers.ts';
@@ -149,7 +149,7 @@ export class OtherMethods {
       return [returning(state, interpreter.values.settled(site, false, result))]; // a fulfilled promise
     }
     // The term of an unknown call lets the promise reject, like that of any other library.
-    const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };
+    const shape: Shape = { is: 'promise', item: () => shapeOf(result) };
     return [returning(state, interpreter.values.term('call', [], { site, shape }))];
   }
 }

@@ -53,8 +53,7 @@ class Successes {
 
 const successesOf = runState(() => new Successes());
 
-const followsCommit = ({ isOnSuccessPath, sessions }: State): boolean =>
-  isOnSuccessPath && sessions.some(({ phase }) => phase === 'committed');
+const followsCommit = (state: State): boolean => state.isOnSuccessPath && state.hasCommitted;
 
 /** The functions that are on the stack of an operation twice. */
 const recursionsAt = ({ invocation }: OperationEvent): IrFunction[] =>

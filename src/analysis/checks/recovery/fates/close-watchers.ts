@@ -108,7 +108,7 @@ export class CloseWatchers {
     storedShared: (state, value, site) => {
       this.#addEffect(state, site);
       const mayBeTime = hasFlag(value, Flag.Volatile);
-      if (mayBeTime && state.sessions.some(({ phase }) => phase === 'committed')) this.#heartbeat = site;
+      if (mayBeTime && state.hasCommitted) this.#heartbeat = site;
     },
   } satisfies Observer;
 

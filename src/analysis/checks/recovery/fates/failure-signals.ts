@@ -80,7 +80,7 @@ export class FailureSignals implements Observer {
   }
 
   #noteReturn({ state, site }: Exit): void {
-    const isSuccess = state.errors.length === 0 && state.sessions.some(({ phase }) => phase === 'committed');
+    const isSuccess = state.errors.length === 0 && state.hasCommitted;
     const signals = isSuccess || state.errors.length > 0 ? signalsIn(state) : [];
     for (const error of state.errors) this.#afterError.getOrInsert(error, []).push(signals);
     if (!isSuccess) return;
