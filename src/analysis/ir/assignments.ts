@@ -1,6 +1,6 @@
 /* Lowers assignments and destructuring patterns. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
-import { staticName } from '../../support/syntax/static-name.ts';
+import { memberName, staticName } from '../../support/syntax/static-name.ts';
 import { withoutWrappers } from '../../support/syntax/unwrapped.ts';
 import type { Builder } from './builder.ts';
 import { lowerShortCircuit } from './conditions.ts';
@@ -36,7 +36,7 @@ function referenceOf(b: Builder, target: TSESTree.Node): Reference {
   return {
     get: () => b.load(object, key, node),
     set(value, isPrimitive) {
-      const name = staticName(node.property, node.computed);
+      const name = memberName(node);
       // Constructors and the top level only set a property up, so they do not count as its writers.
       if (name !== undefined && b.fn.kind !== 'constructor' && b.fn.kind !== 'module') {
         const writers = b.module.propertyWriters.get(name) ?? [];

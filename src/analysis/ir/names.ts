@@ -1,7 +1,7 @@
 /* What declarations and callees are called, read from the syntax alone. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { nestedStatements } from '../../support/syntax/nested-statements.ts';
-import { staticName } from '../../support/syntax/static-name.ts';
+import { memberName } from '../../support/syntax/static-name.ts';
 import { unwrapped } from '../../support/syntax/unwrapped.ts';
 
 /** The names that spell an expression: `this.log().warn` is `['this', 'log', 'warn']`. */
@@ -13,7 +13,7 @@ export function pathOf(expression: TSESTree.Node): string[] {
     case T.ThisExpression:
       return ['this'];
     case T.MemberExpression:
-      return [...pathOf(node.object), staticName(node.property, node.computed) ?? ''];
+      return [...pathOf(node.object), memberName(node) ?? ''];
     case T.TSQualifiedName:
       return [...pathOf(node.left), node.right.name];
     case T.CallExpression:

@@ -15,6 +15,7 @@ import type {
 import { STYLE } from './html-style.ts';
 import {
   columnsOf,
+  errorName,
   linesOfCell,
   gapsOf,
   hasContent,
@@ -218,7 +219,7 @@ function cellHtml(cell: Cell, heading: string, scope: Section, table: Transactio
           .join('');
   const items = cell.rows.map(
     ({ row, verdict, ways }) =>
-      `<li class="group ${verdict}"><span class="mark" aria-hidden="true">${MARKS[verdict]}</span><span>${hidden(SPOKEN[verdict])}<span class="name">${row === 'unknown' ? 'an unknown error' : row}</span> ${pathsHtml(ways, scope)}</span></li>`,
+      `<li class="group ${verdict}"><span class="mark" aria-hidden="true">${MARKS[verdict]}</span><span>${hidden(SPOKEN[verdict])}<span class="name">${errorName(row)}</span> ${pathsHtml(ways, scope)}</span></li>`,
   );
   const summary = `<summary>${counted(items.length, 'error')}${hidden(` of ${heading}`)}</summary>`;
   const details = `<details class="rows"${scope.rows ? ' open' : ''}>${summary}<ul>${items.join('')}</ul></details>`;

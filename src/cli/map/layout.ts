@@ -62,7 +62,7 @@ export function cellLineText({ verdict, ways, label, reports }: CellLine): strin
     .join(' ');
 }
 
-const errorName = (row: string): string => (row === 'unknown' ? 'an unknown error' : row);
+export const errorName = (row: string): string => (row === 'unknown' ? 'an unknown error' : row);
 
 function namesOf(rows: readonly string[]): string {
   const named = rows.slice(0, MAX_NAMES).map(errorName).join(', ');

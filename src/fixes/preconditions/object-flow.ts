@@ -8,7 +8,7 @@
 import { enclosingClass } from '../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { declaredFunction } from '../../support/syntax/function-references.ts';
-import { isAbsentValue, isFunction } from '../../support/syntax/node-kinds.ts';
+import { isAbsentValue, isFunction, isPrivateMember } from '../../support/syntax/node-kinds.ts';
 import { parametersOf } from '../../support/syntax/parameters.ts';
 import { memberName } from '../../support/syntax/static-name.ts';
 import { unwrapped, wrapped } from '../../support/syntax/unwrapped.ts';
@@ -89,10 +89,9 @@ function referencesOf(source: Source, holder: TSESTree.Node): TSESTree.Node[] {
 function initialValuesOf(context: FixContext, holder: TSESTree.Node): TSESTree.Node[] | undefined {
   const field = classFieldOf(holder);
   if (field?.type === T.PropertyDefinition) {
-    const isPrivate = field.key.type === T.PrivateIdentifier || field.accessibility === 'private';
     // A decorator such as `@Inject()` gives the field a value.
     const { decorators = [] } = field as { readonly decorators?: readonly unknown[] };
-    if (!isPrivate || decorators.length > 0) return undefined;
+    if (!isPrivateMember(field) || decorators.length > 0) return undefined;
     return field.value ? [field.value] : [];
   }
 

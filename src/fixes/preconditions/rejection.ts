@@ -14,7 +14,7 @@ import {
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.ts';
 import { wrapped } from '../../support/syntax/unwrapped.ts';
-import { globalPathOf, variableOf } from '../../support/syntax/variables.ts';
+import { globalPathOf, isRejection, variableOf } from '../../support/syntax/variables.ts';
 import { SAFE, SKIPS_WORK, STOPS, UNHANDLED, weakest, type Applicability } from '../applicability.ts';
 import type { FixContext } from '../candidate.ts';
 import { withBind, isGivenToConsumer } from './consumers.ts';
@@ -136,9 +136,7 @@ function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
     if (node.type === T.AssignmentExpression) {
       return variableOf(sourceCode, node.right)?.defs[0]?.node === code;
     }
-    return node.type === T.CallExpression
-      ? globalPathOf(sourceCode, node.callee) === 'Promise.reject'
-      : node.type === T.ThrowStatement;
+    return node.type === T.ThrowStatement || isRejection(sourceCode, node);
   });
 }
 

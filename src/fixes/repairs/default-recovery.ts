@@ -1,7 +1,7 @@
 /* Sends unknown errors to the recovery that a handler has for other errors. */
 import { contains } from '../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { alwaysLeaves, exitsOf, hasThrow } from '../../support/syntax/exits.ts';
 import { isFunction, isHandler, isLoop, isText, type Handler } from '../../support/syntax/node-kinds.ts';
 import { resolved, usesOf } from '../../support/syntax/variables.ts';
 import { nodesIn } from '../../support/syntax/walk.ts';
@@ -9,7 +9,7 @@ import { SAFE } from '../applicability.ts';
 import type { FixContext, Source, Unnamed } from '../candidate.ts';
 import { inserted, replaced, type Change } from '../editing/change.ts';
 import { defaultOf, isBareExit, linesOf, type BranchNode } from '../editing/default-of.ts';
-import { indentAt, layoutOf } from '../editing/layout.ts';
+import { lineBreakAt } from '../editing/layout.ts';
 import {
   endOfLineComments,
   isSameCode,
@@ -87,9 +87,6 @@ function needsNarrowedError(context: FixContext, found: GuardedRecovery, stateme
     .map((use) => use.parent ?? use)
     .some((user) => user.type === T.MemberExpression || ('arguments' in user && !onlyRecords(context, user)));
 }
-
-const hasThrow = (code: StatementList): boolean =>
-  exitsOf(code).some(({ type }) => type === T.ThrowStatement);
 
 /** Makes a branch run for every error: its test becomes a constant, or its `case` becomes the `default`. */
 function withoutCondition(context: FixContext, found: GuardedRecovery): Change | undefined {
@@ -170,7 +167,7 @@ function withExitAfterRecovery(
   const canMove = condition === branch.test && doesOnly(context, branch, ...PASSIVE);
   if (!last || !canMove || !siblingsAfter(branch).includes(last)) return undefined;
   const range = rangeWithComments(sourceCode, branch);
-  const start = layoutOf(sourceCode).newline + indentAt(sourceCode, branch.range[0]);
+  const start = lineBreakAt(sourceCode, branch);
   return [
     removedWithLine(sourceCode, range),
     inserted(endOfLineComments(sourceCode, last.range[1]), start, range),

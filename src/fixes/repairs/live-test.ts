@@ -10,7 +10,7 @@
 import { isClientPackage } from '../../clients/packages.ts';
 import { contains } from '../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
-import { exitsOf } from '../../support/syntax/exits.ts';
+import { hasThrow } from '../../support/syntax/exits.ts';
 import { importedFrom } from '../../support/syntax/imported-from.ts';
 import { isHandler } from '../../support/syntax/node-kinds.ts';
 import { calledMethod } from '../../support/syntax/static-name.ts';
@@ -37,7 +37,7 @@ function hasOtherWork(context: FixContext, branch: readonly TSESTree.Node[]): bo
   };
   return (
     callsApplication(context, branch) ||
-    exitsOf(branch).some(({ type }) => type === T.ThrowStatement) ||
+    hasThrow(branch) ||
     branch.some(
       (code) =>
         mayDo(context, code, 'assign', 'write', 'exit') ||

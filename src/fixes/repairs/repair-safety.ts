@@ -1,7 +1,7 @@
 /* The risks of removing a retry or a branch. Each one rules out an autofix, or any fix. */
 import { enclosingTry } from '../../support/syntax/enclosing.ts';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
-import { exitsOf } from '../../support/syntax/exits.ts';
+import type { TSESTree } from '../../support/syntax/estree.ts';
+import { exitsOf, hasThrow } from '../../support/syntax/exits.ts';
 import { isLoop, type Handler } from '../../support/syntax/node-kinds.ts';
 import { NEEDS_REVIEW, SAFE, STOPS, weakest, type Applicability } from '../applicability.ts';
 import type { FixContext } from '../candidate.ts';
@@ -59,5 +59,4 @@ export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Nod
 }
 
 /** Whether a handler has a `throw`. If not, a repair that adds one lets errors escape for the first time. */
-export const canThrow = ({ body }: Handler): boolean =>
-  exitsOf([body]).some(({ type }) => type === T.ThrowStatement);
+export const canThrow = ({ body }: Handler): boolean => hasThrow([body]);

@@ -12,9 +12,9 @@ import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { alwaysLeaves, exitsOf, isJump, isProcessExit } from '../../support/syntax/exits.ts';
 import { hasType } from '../../support/syntax/node-kinds.ts';
-import { globalPathOf } from '../../support/syntax/variables.ts';
+import { isRejection } from '../../support/syntax/variables.ts';
 import { operationsIn } from '../calls.ts';
-import type { FixContext, Source } from '../candidate.ts';
+import type { FixContext } from '../candidate.ts';
 import { siblingsAfter } from '../editing/statements.ts';
 import { lengthOf } from '../repairs/attempt-count.ts';
 import type { RetryLoop } from '../repairs/retry-loop.ts';
@@ -238,6 +238,3 @@ export function restartPointsOf(context: FixContext, retry: RetryLoop): TSESTree
 
   return new FailingLoop(context, retry).restartPoints();
 }
-
-export const isRejection = (source: Source, value: TSESTree.Node | null): boolean =>
-  value?.type === T.CallExpression && globalPathOf(source, value.callee) === 'Promise.reject';

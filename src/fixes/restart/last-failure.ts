@@ -5,12 +5,12 @@
 import { contains, enclosingFunction } from '../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { isRejection } from '../../support/syntax/variables.ts';
 import { categoryOf } from '../../taxonomy/index.ts';
 import { operationsIn } from '../calls.ts';
 import type { FixContext, Source } from '../candidate.ts';
 import { statementsAfter } from '../editing/statements.ts';
 import { outcomesIn } from '../verification/recovery.ts';
-import { isRejection } from './failing-loop.ts';
 import type { Retry } from './retry.ts';
 
 const alwaysRejects = (source: Source, { body }: TSESTree.CatchClause): boolean =>

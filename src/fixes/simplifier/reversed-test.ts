@@ -7,9 +7,9 @@
  */
 import { contains } from '../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
-import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.ts';
+import { alwaysLeaves, exitsOf, hasThrow } from '../../support/syntax/exits.ts';
 import { isHandler } from '../../support/syntax/node-kinds.ts';
-import { globalPathOf } from '../../support/syntax/variables.ts';
+import { isRejection } from '../../support/syntax/variables.ts';
 import { nodesIn } from '../../support/syntax/walk.ts';
 import type { FixContext } from '../candidate.ts';
 import { doesOnly, mayDo, PASSIVE } from '../effects.ts';
@@ -104,12 +104,11 @@ export function reversesTest(context: FixContext, draft: Draft): boolean {
   };
 
   // In a handler that could already throw, an abort is a deliberate reaction, so it counts as escalating.
-  const hadThrow =
-    isHandler(finding.handler) &&
-    exitsOf([finding.handler.body]).some(({ type }) => type === T.ThrowStatement);
+  const hadThrow = isHandler(finding.handler) && hasThrow([finding.handler.body]);
   const escalates = (node: TSESTree.Node): boolean => {
-    const rejects = node.type === T.CallExpression && globalPathOf(source, node.callee) === 'Promise.reject';
-    if (node.type === T.ThrowStatement || rejects || isResponse(source, node, error)) return true;
+    if (node.type === T.ThrowStatement || isRejection(source, node) || isResponse(source, node, error)) {
+      return true;
+    }
     const old = originalNodeOf(context, draft, node);
     if (!old) return false;
     return mayDo(context, old, 'exit') || (hadThrow && mayDo(context, old, 'abort'));

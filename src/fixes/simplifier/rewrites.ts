@@ -3,7 +3,14 @@ import { constantOf } from '../../support/syntax/constants.ts';
 import { enclosingFunction } from '../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.ts';
-import { isBoolean, isEmptyBlock, isFunction, isHandler, isLoop } from '../../support/syntax/node-kinds.ts';
+import {
+  isBoolean,
+  isEmptyBlock,
+  isFunction,
+  isHandler,
+  isLoop,
+  isPrivateMember,
+} from '../../support/syntax/node-kinds.ts';
 import { discardOf, isChainCall } from '../../support/syntax/promise-chain.ts';
 import { isWritten } from '../../support/syntax/usage.ts';
 import { globalPathOf, usesOf } from '../../support/syntax/variables.ts';
@@ -169,8 +176,7 @@ const removeBinding: Rewrite = (source, node, { target: { syntax, isTyped } }) =
 const removeMember: Rewrite = (source, node) => {
   if (node.type !== T.MethodDefinition && node.type !== T.PropertyDefinition) return undefined;
   const { key, value, parent } = node;
-  const isPrivate = key.type === T.PrivateIdentifier || node.accessibility === 'private';
-  if (!isPrivate || !value || !(isFunction(value) || value.type === T.Literal)) return undefined;
+  if (!isPrivateMember(node) || !value || !(isFunction(value) || value.type === T.Literal)) return undefined;
   const isUsed = nodesIn(source, parent).some((other) => {
     // A decorator may register the member, which counts as a use.
     if (other.type === T.Decorator) return other.parent === node;

@@ -55,6 +55,10 @@ export function exitsOf(statements: readonly TSESTree.Node[]): ExitStatement[] {
   );
 }
 
+/** Whether statements have a `throw`, not counting nested functions. */
+export const hasThrow = (statements: readonly TSESTree.Node[]): boolean =>
+  exitsOf(statements).some(({ type }) => type === T.ThrowStatement);
+
 function isTargetOf(exit: ExitStatement, node: TSESTree.Node): boolean {
   if (!isJump(exit)) return false;
   if (exit.label) return node.type === T.LabeledStatement && node.label.name === exit.label.name;

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.ts';
 import { enclosingClass } from './enclosing.ts';
-import { isFunction, type FunctionNode } from './node-kinds.ts';
+import { isFunction, isPrivateMember, type FunctionNode } from './node-kinds.ts';
 import { memberName, staticName } from './static-name.ts';
 import { unwrapped, wrapped } from './unwrapped.ts';
 import { isDeclaredAsExport, isReassigned, resolved, variableOf } from './variables.ts';
@@ -14,11 +14,10 @@ import { walk } from './walk.ts';
 export function referencesTo(source: Source, fn: FunctionNode): readonly TSESTree.Node[] | undefined {
   const { parent } = wrapped(fn);
   if (parent?.type === T.MethodDefinition || parent?.type === T.PropertyDefinition) {
-    const isPrivate = parent.key.type === T.PrivateIdentifier || parent.accessibility === 'private';
     const name = staticName(parent.key, parent.computed);
     // A framework may call a decorated method.
     const { decorators = [] } = parent as { readonly decorators?: readonly unknown[] };
-    if (!isPrivate || name === undefined || decorators.length > 0) return undefined;
+    if (!isPrivateMember(parent) || name === undefined || decorators.length > 0) return undefined;
     const members: TSESTree.Node[] = [];
     walk(parent.parent, source.visitorKeys, (node) => {
       if (node.type === T.MemberExpression && memberName(node) === name) members.push(node);

@@ -70,3 +70,9 @@ export const isEmptyClass = (node: TSESTree.Node): boolean =>
   node.body.body.length === 0 &&
   // ESLint's own parser has no decorators.
   !(node as { readonly decorators?: readonly unknown[] }).decorators?.length;
+
+/** Whether a class member is `#name` or has TypeScript's `private`. */
+export const isPrivateMember = (member: {
+  readonly key: TSESTree.Node;
+  readonly accessibility?: TSESTree.Accessibility | undefined;
+}): boolean => member.key.type === T.PrivateIdentifier || member.accessibility === 'private';

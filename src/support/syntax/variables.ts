@@ -78,3 +78,7 @@ export const usesOf = (source: Source, name: TSESTree.Node | null | undefined): 
 
 export const isParameter = (source: Source, node: TSESTree.Node): boolean =>
   String(variableOf(source, node)?.defs[0]?.type) === 'Parameter';
+
+/** Whether an expression is a call of `Promise.reject`. */
+export const isRejection = (source: Source, value: TSESTree.Node | null): boolean =>
+  value?.type === T.CallExpression && globalPathOf(source, value.callee) === 'Promise.reject';

@@ -3,7 +3,7 @@
  * return the class.
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../../support/syntax/estree.ts';
-import type { ClassNode } from '../../../../support/syntax/node-kinds.ts';
+import { isClass, type ClassNode } from '../../../../support/syntax/node-kinds.ts';
 import { staticName } from '../../../../support/syntax/static-name.ts';
 import { helperOf } from './helper-names.ts';
 import {
@@ -128,7 +128,7 @@ export function restoreDecorators(program: TSESTree.Program): void {
   }
 
   rewrite(program, (node) => {
-    if (node.type === T.ClassDeclaration || node.type === T.ClassExpression) {
+    if (isClass(node)) {
       classes.push(node);
     } else if (node.type === T.AssignmentExpression && LIST_VARIABLE.test(identifierOf(node.left) ?? '')) {
       lists.set(identifierOf(node.left), node.right);
