@@ -6,7 +6,7 @@ export default {
     'runners/*.ts',
     'tests/**/*.test.ts',
     'tests/system/broker/*.broker.ts',
-    'tests/system/cluster/service.ts',
+    'tests/system/cluster/{run,service}.ts',
     'tests/unit/taxonomy/changed-row.ts',
     'tests/corpus/programs/**/*.{js,cjs,mjs,ts}',
     'scripts/bench/*-process.ts',

@@ -39,9 +39,7 @@ function referenceOf(b: Builder, target: TSESTree.Node): Reference {
       const name = memberName(node);
       // Constructors and the top level only set a property up, so they do not count as its writers.
       if (name !== undefined && b.fn.kind !== 'constructor' && b.fn.kind !== 'module') {
-        const writers = b.module.propertyWriters.get(name) ?? [];
-        writers.push({ fn: b.fn, isPrimitive });
-        b.module.propertyWriters.set(name, writers);
+        b.module.propertyWriters.getOrInsert(name, []).push({ fn: b.fn, isPrimitive });
       }
       b.store(object, key, value, node);
     },

@@ -61,9 +61,7 @@ export class Operations {
    * shares a bit.
    */
   bitOf(table: VariantTable): number {
-    let bit = this.#bits.get(table);
-    if (bit === undefined) this.#bits.set(table, (bit = 2 << (this.#bits.size % 30)));
-    return bit;
+    return this.#bits.getOrInsert(table, 2 << (this.#bits.size % 30));
   }
 
   #sessionOf({ client, producer, receiver, method, invocation: { state } }: ClientCall): Session {

@@ -83,8 +83,7 @@ function findingsByKey({ allFindings }: Analysis, toOld: ToOld): Map<string, Gro
   const groups = new Map<string, Group>();
   for (const finding of allFindings) {
     const key = kindAndPlaceOf(finding, toOld);
-    let group = groups.get(key);
-    if (!group) groups.set(key, (group = { kind: finding.kind, nodes: new Set(), rows: new Set() }));
+    const group = groups.getOrInsert(key, { kind: finding.kind, nodes: new Set(), rows: new Set() });
     group.nodes.add(finding.node);
     for (const row of finding.rows) group.rows.add(row);
   }

@@ -63,8 +63,7 @@ const diagnosticKeyOf = ({ rule, start, message }: Identity): string =>
   `${rule} ${start.line}:${start.column} ${message}`;
 
 export function recordDiagnostic(sourceCode: object, diagnostic: Diagnostic): void {
-  const known = recorded.get(sourceCode) ?? new Map<string, Diagnostic>();
-  recorded.set(sourceCode, known.set(diagnosticKeyOf(diagnostic), diagnostic));
+  recorded.getOrInsert(sourceCode, new Map()).set(diagnosticKeyOf(diagnostic), diagnostic);
 }
 
 /**

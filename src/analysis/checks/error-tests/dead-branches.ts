@@ -105,8 +105,7 @@ export function deadBranches(branches: DeadBranch[]): Observer {
       if (event.operation === 'close') noteRecovery(event.state);
       for (const origin of abortedBy(event)) aborting.add(assumedBranchOf(origin));
       for (const origin of repeatedBy(event)) {
-        const arrivals = repeats.get(event.site) ?? newArrivals();
-        repeats.set(event.site, arrivals);
+        const arrivals = repeats.getOrInsert(event.site, newArrivals());
         add(arrivals, origin);
       }
     },

@@ -154,8 +154,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
   };
 
   const recordOf = (question: Question, test: Term, site: Site): TestRecord => {
-    const record = records.get(site.at) ?? newRecord(question, test, site);
-    records.set(site.at, record);
+    const record = records.getOrInsertComputed(site.at, () => newRecord(question, test, site));
     record.contexts.add(site);
     computedAt.set(test, site);
     return record;
@@ -176,8 +175,12 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     table: VariantTable,
     origin: ErrorOrigin,
   ): void => {
-    const test = abortable.get(site) ?? { site, question, record, origins: new Map<string, ErrorOrigin>() };
-    abortable.set(site, test);
+    const test = abortable.getOrInsert(site, {
+      site,
+      question,
+      record,
+      origins: new Map<string, ErrorOrigin>(),
+    });
     test.origins.set(table.operation, origin);
     // A test that the abort shares with a send is not reported here. But its branch may abort, so
     // abortable-run.ts tries it with an abortable error from the abort.

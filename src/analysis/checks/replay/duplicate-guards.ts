@@ -97,8 +97,7 @@ export class DuplicateGuards {
       if (askedAbout.length === 0) continue;
       const query = { askedAbout, isAboutDelivery: looksLikeDeliveryQuery(interpreter, test) };
       for (const { site: commit } of error.origins) {
-        const queries = this.#queriesAfter.get(commit) ?? new Map<Site, Query>();
-        this.#queriesAfter.set(commit, queries.set(site, query));
+        this.#queriesAfter.getOrInsert(commit, new Map()).set(site, query);
       }
     }
   };

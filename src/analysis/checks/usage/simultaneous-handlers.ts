@@ -109,8 +109,7 @@ export class SimultaneousHandlers {
     const { entry } = this.interpreter;
     if (!entry || this.#ofOneHandler.has(producer)) return undefined;
     if (entry.isDecoratedWorker) {
-      const first = this.#decorated.get(producer) ?? entry.callee;
-      this.#decorated.set(producer, first);
+      const first = this.#decorated.getOrInsert(producer, entry.callee);
       return first === entry.callee ? undefined : 'jobs';
     }
 

@@ -166,8 +166,7 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
     if (errors.length === 0 && !hasEndedShared) continue;
 
     const key = `${hasEndedShared} ${sharedKey(state)}`;
-    const start = starts.get(key) ?? { state, certainErrors: [], errors: [] };
-    starts.set(key, start);
+    const start = starts.getOrInsert(key, { state, certainErrors: [], errors: [] });
     start.certainErrors.push(...certainErrors);
     start.errors.push(...errors);
   }

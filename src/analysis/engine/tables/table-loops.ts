@@ -114,8 +114,7 @@ export class TableLoops {
   #enter(loop: Loop, state: State, source: Value, position: Position): void {
     const outer = this.#iterationIn(this.loops.get(loop.header)?.slice(0, -1) ?? [], state);
     const plan = this.#plan(loop, state, source, position, outer);
-    const plans = this.#plans.get(loop) ?? new Map<Value | undefined, Plan | undefined>();
-    this.#plans.set(loop, plans.set(loop.indexing ? undefined : source, plan));
+    this.#plans.getOrInsert(loop, new Map()).set(loop.indexing ? undefined : source, plan);
   }
 
   #isCut(plan: Plan, rows: number): boolean {

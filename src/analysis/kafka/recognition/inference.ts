@@ -190,8 +190,7 @@ export class Inference {
     const [receiver] = callee.args;
     if (!OF_INTEREST.has(name) || receiver?.kind !== 'term' || this.#isRuledOut(receiver, call)) return;
 
-    const usage: Usage = this.#usages.get(receiver) ?? { methods: new Set(), calls: new Set() };
-    this.#usages.set(receiver, usage);
+    const usage: Usage = this.#usages.getOrInsert(receiver, { methods: new Set(), calls: new Set() });
     usage.methods.add(name);
     usage.calls.add(site.at);
     usage.hasId ||= ID_KEYS.some((key) => hasFields(receiver, [key]));

@@ -304,9 +304,7 @@ const resolverOf = perProject((from, root): ((specifier: string) => ImportTarget
     if (isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
     scope ??= scopeOf(from, root);
     const known = targetsInScope(`${scope.mode}\0${scope.folder}\0${scope.tsconfig?.file ?? ''}`, root);
-    const target = known.get(specifier) ?? resolveBare(specifier, scope);
-    known.set(specifier, target);
-    return target;
+    return known.getOrInsertComputed(specifier, () => resolveBare(specifier, scope));
   });
 });
 
