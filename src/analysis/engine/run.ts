@@ -2,6 +2,7 @@
 import { Site } from '../domain/sites.ts';
 import { Values } from '../domain/values.ts';
 import type { Budget } from './limits/budget.ts';
+import { Ledger } from './limits/ledger.ts';
 import { callMethod, callValue } from './calls/calls.ts';
 import { EntryPoints } from './entry-points/entry-points.ts';
 import { force, importValue, isEager, isLazy, moduleVariable, scopeOf } from './imports.ts';
@@ -31,15 +32,12 @@ export interface Setup extends Pick<
   readonly createHost: (interpreter: Interpreter) => Host;
 }
 
-interface EngineResult extends Pick<Interpreter, 'limits' | 'pruning'>, Pick<Wiring, 'handovers'> {
+interface EngineResult extends Pick<Interpreter, 'ledger'>, Pick<Wiring, 'handovers'> {
   /** The result of a search for error handlers. */
   readonly affectsOtherRoutes: boolean;
 }
 
-/**
- * Executes a module and all its entry points. The host receives the events; the result has the limits that
- * were reached.
- */
+/** Executes a module and all its entry points. The host receives the events. */
 export function runEngine({ budget, createHost, wiringFiles, search, ...parts }: Setup): EngineResult {
   const module = parts.project.linted;
   const prunesEarly = search !== undefined || (budget.role !== 'owner' && parts.project.isLarge);
@@ -64,10 +62,8 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
     exported: [],
     returned: new Set(),
     entered: new Set(),
-    limits: [],
-    pruning: new Pruning(module.file, prunesEarly, delaysPruning, (gap) => {
-      interpreter.coverage.noteGap(gap, interpreter.isValuesOnly);
-    }),
+    ledger: new Ledger(() => parts.coverage.entryFor(interpreter.isValuesOnly)),
+    pruning: new Pruning(module.file, prunesEarly, delaysPruning),
     entry: undefined,
     stepsLeft: 0,
     reserve: 0,
@@ -115,10 +111,5 @@ export function runEngine({ budget, createHost, wiringFiles, search, ...parts }:
   else entryPoints.run();
   const affectsOtherRoutes =
     search === 'error-handlers' && runForValues(interpreter, () => mayAffectOtherRoutes(interpreter));
-  return {
-    limits: interpreter.limits,
-    pruning: interpreter.pruning,
-    handovers: wiring.handovers,
-    affectsOtherRoutes,
-  };
+  return { ledger: interpreter.ledger, handovers: wiring.handovers, affectsOtherRoutes };
 }

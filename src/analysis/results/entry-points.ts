@@ -31,17 +31,17 @@ function outcomesOf({ fates }: Run, nodes: Nodes): Map<IrFunction, ErrorOutcome[
 }
 
 export function entryPointsOf(run: Run, nodes: Nodes): EntryPoint[] {
-  const { coverage, project, consumers } = run;
+  const { coverage, ledger, project, consumers } = run;
   const outcomes = outcomesOf(run, nodes);
   const consuming = new Set(consumers.values());
   const nodesOf = (functions: Iterable<IrFunction>): Set<TSESTree.Node> =>
     new Set([...functions].flatMap(({ at }) => nodes.get(at) ?? []));
-  return [...coverage.entries].map(([fn, { calls, registers, lateFailures, steps, gaps }]) => ({
+  return [...coverage.entries].map(([fn, { calls, registers, lateFailures, steps }]) => ({
     node: fn === project.linted.main ? undefined : nodes.get(fn.at),
     calls: nodesOf(calls),
     registers: nodesOf(registers),
     steps,
-    gaps,
+    gaps: ledger.gaps((entry) => entry === fn),
     outcomes: outcomes.get(fn) ?? [],
     isConsumer: consuming.has(fn),
     lateFailures: Array.from(lateFailures, ({ chain }) => chain.flatMap(({ at }) => nodes.get(at) ?? [])),

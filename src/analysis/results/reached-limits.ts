@@ -9,9 +9,10 @@ import {
 import { userSite } from '../checks/queries/report-sites.ts';
 import { isOfTransaction } from '../domain/errors.ts';
 import { encloses, entrySiteOf, type Site } from '../domain/sites.ts';
-import type { Gap } from '../engine/limits/coverage.ts';
+import type { Gap, Limit } from '../engine/limits/ledger.ts';
 import { gapsAt } from '../engine/limits/gaps.ts';
 import type { Location } from '../ir/instructions.ts';
+import { isModelCode } from '../project/project.ts';
 import { namesBegin } from '../selection/relevance.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings/findings.ts';
@@ -30,8 +31,10 @@ const MAXIMA = {
 };
 
 /** The named functions, or else the top levels, in which a run has dropped paths. */
-export function prunedFunctionsOf({ droppedPaths, intended, project }: Run): Location[] {
-  const functions = [...droppedPaths, ...(intended?.droppedPaths ?? [])].map(
+export function prunedFunctionsOf({ ledger, intended, project }: Run): Location[] {
+  const sites = [...ledger.sitesOf('pruned'), ...(intended?.ledger.sitesOf('pruned') ?? [])];
+  const places = new Set(sites.map((site) => (site.chain.findLast(({ at }) => !isModelCode(at)) ?? site).at));
+  const functions = [...places].map(
     (at) =>
       project
         .moduleOf(at.file)
@@ -58,7 +61,7 @@ const hasTransaction = (run: Run): boolean =>
   transactionSitesOf(run).length > 0 || namesBegin(run.project.linted.main);
 
 /** Limits with the same key are reported once: some kinds per file, and the others per entry point. */
-function limitKeyOf({ kind, site }: Run['limits'][number]): string {
+function limitKeyOf({ kind, site }: Limit): string {
   if (kind === 'rows' || kind === 'recursion') return `${userSite(site).at.file} ${kind}`;
   const { at } = entrySiteOf(site);
   return `${at.file} ${at.start}`;
@@ -82,7 +85,7 @@ function siteToReportAt(
 function executionLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
   const operations = transactionSitesOf(run);
 
-  function reportOf({ kind, site, mayHideMistake }: Run['limits'][number]): ReachedLimit | undefined {
+  function reportOf({ kind, site, mayHideMistake }: Limit): ReachedLimit | undefined {
     const entry = entrySiteOf(site);
     const firstOperation = operations.find((operation) => entrySiteOf(operation) === entry);
     const cutsTransaction = kind === 'steps' && firstOperation !== undefined;
@@ -100,7 +103,7 @@ function executionLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reach
   }
 
   const found = new Map<string, ReachedLimit>();
-  for (const limit of run.limits) {
+  for (const limit of run.ledger.limits) {
     if (limit.isInCaller || found.has(limitKeyOf(limit))) continue;
     const reached = reportOf(limit);
     if (reached) found.set(limitKeyOf(limit), reached);
@@ -112,7 +115,7 @@ function executionLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reach
 function callerLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
   const byStart = new Map<number, ReachedLimit>();
   for (const at of unsearchedEntries(run)) {
-    const kind = run.limits.find(({ site }) => entrySiteOf(site).at === at)?.kind ?? 'steps';
+    const kind = run.ledger.limits.find(({ site }) => entrySiteOf(site).at === at)?.kind ?? 'steps';
     const node = nodes.get(at) ?? ast;
     byStart.set(at.start, { kind, maximum: MAXIMA[kind], node, remote: undefined, isInCaller: true });
   }

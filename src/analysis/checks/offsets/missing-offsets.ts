@@ -21,6 +21,7 @@ import { derivesFrom, isDelivered, usesHandlerArgument } from '../../kafka/consu
 import { clusterOf } from '../../kafka/creations.ts';
 import type { Creation, OperationEvent } from '../../kafka/events.ts';
 import type { Check } from '../check.ts';
+import { hasGap } from '../../engine/limits/gaps.ts';
 
 export const missingOffsets: Check = ({ interpreter, report }) => {
   /** For each begin, its first send of a consumed record. */
@@ -50,10 +51,10 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
 
   /** Whether the analysis has dropped paths of an entry point that may send the offsets. */
   const mayHaveMissedOffsets = (entry: IrFunction | undefined): boolean => {
-    const isCut = interpreter.coverage.hasGap('cut', entry);
+    const isCut = hasGap(interpreter, 'cut', entry);
     // In a file that is analysed only as a distant caller, a cut-off entry point gets a note, not a report.
     if (isCut && interpreter.project.isDistantCaller) return true;
-    const isPartial = isCut || interpreter.coverage.hasGap('pruned', entry);
+    const isPartial = isCut || hasGap(interpreter, 'pruned', entry);
     return isPartial && [...interpreter.entered].some((fn) => interpreter.project.sendsOffsets(fn));
   };
 

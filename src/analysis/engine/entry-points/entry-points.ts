@@ -271,7 +271,7 @@ export class EntryPoints {
         activations.filter((other) => this.#mayTransact(other)).length >= MAX_ACTIVATIONS);
     if (isFull) {
       if (hasOtherCode(this.interpreter, entry, activations)) {
-        this.interpreter.coverage.noteOmission('instances', entry.at ?? fn.at);
+        this.interpreter.ledger.noteOmission('instances', entry.at ?? fn.at);
       }
       return;
     }

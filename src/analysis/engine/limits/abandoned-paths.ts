@@ -3,7 +3,8 @@ import type { Site } from '../../domain/sites.ts';
 import type { Outcome, State } from '../../domain/state.ts';
 import type { IrFunction } from '../../ir/instructions.ts';
 import { namesBegin } from '../../selection/relevance.ts';
-import type { Invocation, Limit, Interpreter, PathEnd } from '../interpreter.ts';
+import type { Limit } from './ledger.ts';
+import type { Invocation, Interpreter, PathEnd } from '../interpreter.ts';
 import { runState } from '../run-state.ts';
 
 /** @param fn - The function that the path would have executed. */
@@ -19,7 +20,7 @@ export function noteLimit(
   // A caller has steps in reserve until it reaches a transaction that no other file has checked.
   const isInCaller = interpreter.reserve > 0;
   const begins = fn.at.file === interpreter.project.linted.file && namesBegin(fn);
-  addLimit(interpreter, {
+  interpreter.ledger.noteLimit({
     kind,
     site,
     isInCaller,
@@ -27,14 +28,9 @@ export function noteLimit(
   });
 }
 
-export function addLimit(interpreter: Interpreter, limit: Limit, entry?: IrFunction): void {
-  interpreter.limits.push(limit);
-  interpreter.coverage.noteGap('cut', interpreter.isValuesOnly, entry);
-}
-
 /** Records that an error is looked up in a table that was too large to evaluate. */
-export function noteOversizedTable(interpreter: Interpreter, { errors }: State, site: Site): void {
-  if (errors.some(({ table }) => table)) addLimit(interpreter, { kind: 'rows', site, mayHideMistake: true });
+export function noteOversizedTable({ ledger }: Interpreter, { errors }: State, site: Site): void {
+  if (errors.some(({ table }) => table)) ledger.noteLimit({ kind: 'rows', site, mayHideMistake: true });
 }
 
 /**

@@ -4,26 +4,6 @@ import type { State } from '../../domain/state.ts';
 import type { VariantTable } from '../../domain/variants.ts';
 import type { IrFunction, Location } from '../../ir/instructions.ts';
 
-/** Why an entry point was not analysed on all its paths. */
-export type Gap =
-  /** Paths that resemble others were dropped. */
-  | 'pruned'
-  /** As a result, some error was not followed to all the tests that it can reach. */
-  | 'lost-errors'
-  /** It has reached a limit. */
-  | 'cut';
-
-/** What a limit has left out of an entry point. `check` has a note for each. */
-export type EntryOmission =
-  /** Further instances of its function, which lead to other code. */
-  | 'instances'
-  /** Some of the states in which the next call finds it after a failure. */
-  | 'second-calls'
-  /** Code that may register its error handler, or decide whether that handler gets its errors. */
-  | 'error-handlers'
-  /** An import that it needs, and whose top level is too long. The note is on that file. */
-  | 'long-import';
-
 /** What one entry point, or a module's top level, reaches. */
 export interface Reach {
   /** The functions that it executes. */
@@ -32,7 +12,6 @@ export interface Reach {
   readonly registers: Set<IrFunction>;
   /** The sites whose failure makes it throw after a successful commit. */
   readonly lateFailures: Set<Site>;
-  readonly gaps: Set<Gap>;
   steps: number;
 }
 
@@ -49,8 +28,6 @@ export class Coverage {
   readonly scheduled = new Set<IrFunction>();
   /** The entry points that were left out because they have no hazard. */
   readonly harmless = new Set<IrFunction>();
-  /** What the limits have left out, by the place of its note. */
-  readonly omissions = new Map<Location, Set<EntryOmission>>();
   #current: IrFunction;
 
   private readonly main: IrFunction;
@@ -93,25 +70,15 @@ export class Coverage {
   }
 
   /**
-   * Records an executed function. A call that only computes values is attributed to the top level, because
-   * every entry point can use the values that it computes.
+   * The entry point that the running code counts for. Code that only computes values counts for the top
+   * level, because every entry point can use those values.
    */
+  entryFor(isValuesOnly: boolean): IrFunction {
+    return isValuesOnly ? this.main : this.#current;
+  }
+
   called(fn: IrFunction, isValuesOnly: boolean): void {
-    this.#reachOf(isValuesOnly ? this.main : this.#current).calls.add(fn);
-  }
-
-  /** @param isValuesOnly - As for {@link called}. */
-  noteGap(gap: Gap, isValuesOnly: boolean, entry = this.#current): void {
-    this.#reachOf(isValuesOnly ? this.main : entry).gaps.add(gap);
-  }
-
-  noteOmission(omission: EntryOmission, at = this.#current.at): void {
-    this.omissions.getOrInsert(at, new Set()).add(omission);
-  }
-
-  /** Whether an entry point has a gap, or the top level whose state it starts from. */
-  hasGap(gap: Gap, entry = this.#current): boolean {
-    return [entry, this.main].some((fn) => this.entries.get(fn)?.gaps.has(gap));
+    this.#reachOf(this.entryFor(isValuesOnly)).calls.add(fn);
   }
 
   registered(fn: IrFunction): void {
@@ -142,7 +109,7 @@ export class Coverage {
   #reachOf(fn: IrFunction): Reach {
     let reach = this.entries.get(fn);
     if (!reach) {
-      reach = { calls: new Set(), registers: new Set(), lateFailures: new Set(), gaps: new Set(), steps: 0 };
+      reach = { calls: new Set(), registers: new Set(), lateFailures: new Set(), steps: 0 };
       this.entries.set(fn, reach);
     }
     return reach;

@@ -1,11 +1,11 @@
 /*
- * Tells whether a run may have missed paths to some code. Each entry point has its own record of that, so a
+ * Tells whether a run may have missed paths to some code. The ledger has the entry point of each cut, so a
  * costly `relay()` withholds no report or fix in a `start()` that it never calls.
  */
 import { oncePer } from '../../../support/memoize.ts';
 import type { IrFunction, IrModule, Location } from '../../ir/instructions.ts';
 import { relevanceOf } from '../../selection/relevance.ts';
-import type { Gap } from './coverage.ts';
+import type { Gap } from './ledger.ts';
 import type { Interpreter } from '../interpreter.ts';
 
 type Span = Pick<Location, 'file' | 'start' | 'end'>;
@@ -25,17 +25,23 @@ export function functionsLeadingTo(module: IrModule, { file, start, end }: Span)
   return around && around !== module.main ? callersOf(around, module) : [];
 }
 
+/** Whether an entry point has a gap, or the top level whose state it starts from. */
+export const hasGap = (
+  { ledger, coverage, project }: Interpreter,
+  gap: Gap,
+  entry = coverage.current,
+): boolean => ledger.gaps((fn) => fn === entry || fn === project.linted.main).has(gap);
+
 /** The gaps of all entry points that reach a place, or that might have reached it on a missed path. */
-export function gapsAt({ coverage, project }: Pick<Interpreter, 'coverage' | 'project'>, at: Span): Set<Gap> {
-  const incomplete = [...coverage.entries].filter(([, { gaps }]) => gaps.size > 0);
-  const leading = incomplete.length > 0 ? functionsLeadingTo(project.linted, at) : [];
+export function gapsAt(run: Pick<Interpreter, 'ledger' | 'coverage' | 'project'>, at: Span): Set<Gap> {
+  const { ledger, coverage, project } = run;
+  const leading = ledger.gaps().size > 0 ? functionsLeadingTo(project.linted, at) : [];
   // Without such functions, as for the top level or another file, any entry point may lead there.
-  const mayReach = (entry: IrFunction, calls: ReadonlySet<IrFunction>): boolean =>
+  const mayReach = (entry: IrFunction): boolean =>
     leading.length === 0 ||
     entry === project.linted.main || // every entry point starts from the top level's state
-    leading.some((fn) => fn === entry || calls.has(fn));
-  const reaching = incomplete.filter(([entry, { calls }]) => mayReach(entry, calls));
-  return new Set(reaching.flatMap(([, { gaps }]) => [...gaps]));
+    leading.some((fn) => fn === entry || coverage.entries.get(entry)?.calls.has(fn));
+  return ledger.gaps(mayReach);
 }
 
 /** Whether each error that can reach a test has been followed there. */

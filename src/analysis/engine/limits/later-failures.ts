@@ -45,13 +45,13 @@ export function isKnownContinuation(interpreter: Interpreter, state: State, site
   const key = `settled ${site.id} ${state.key}`;
   const isKnown = continuations(interpreter).has(key);
   continuations(interpreter).add(key);
-  if (isKnown) interpreter.pruning.noteDropped(state.prunedLoop ?? site);
+  if (isKnown) interpreter.ledger.noteDrop('pruned', state.prunedLoop ?? site);
   return isKnown;
 }
 
 /** Whether a costly entry point has explored a call's failure in this context, or in enough others. */
 function hasFailedEnough(
-  { pruning }: Interpreter,
+  { pruning, ledger }: Interpreter,
   { errors }: State,
   site: Site,
   table?: VariantTable,
@@ -62,7 +62,7 @@ function hasFailedEnough(
   if (failures.includes(context)) return pruning.hasReached(Stage.Costly);
   const allowed = pruning.hasReached(Stage.Exhausted) ? 1 : MAX_FAILING_CONTEXTS;
   if (pruning.hasReached(Stage.Costly) && failures.length >= allowed) {
-    if (table) pruning.noteGap('lost-errors');
+    if (table) ledger.noteDrop('lost-errors', site);
     return true;
   }
   failures.push(context);
@@ -86,7 +86,7 @@ export function shouldExploreFailure(
 
   const isExploredInLoop = state.isInPrunedLoop(site) && failedCalls(interpreter).has(site);
   if (isExploredInLoop || hasFailedEnough(interpreter, state, site, table)) {
-    interpreter.pruning.noteDropped(state.prunedLoop ?? site);
+    interpreter.ledger.noteDrop('pruned', state.prunedLoop ?? site);
     return false;
   }
   // Only a path's first failure is recorded as known, or skipped as known.

@@ -32,7 +32,7 @@ export function pruned(
   states: State[],
   live: readonly number[],
 ): State[] {
-  const { pruning } = interpreter;
+  const { pruning, ledger } = interpreter;
   if (states.length < MIN_STATES_TO_PRUNE || !pruning.hasReached(Stage.Costly)) return states;
 
   const seenTraits = new SeenTraits();
@@ -51,10 +51,10 @@ export function pruned(
     if (mistakes === undefined) return true;
     const isFirst = !seenMistakes.has(mistakes);
     seenMistakes.add(mistakes);
-    if (!isFirst && state.errors.some(({ table }) => table)) pruning.noteGap('lost-errors');
+    if (!isFirst && state.errors.some(({ table }) => table)) ledger.noteDrop('lost-errors', site);
     return isFirst;
   });
 
-  if (kept.length < states.length) pruning.noteDropped(site);
+  if (kept.length < states.length) ledger.noteDrop('pruned', site);
   return kept;
 }

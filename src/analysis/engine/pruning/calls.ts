@@ -15,7 +15,6 @@
  */
 import { oncePer } from '../../../support/memoize.ts';
 import { COSTLY_STEPS } from '../../coverage-limits.ts';
-import { entrySiteOf } from '../../domain/sites.ts';
 import type { Outcome, State } from '../../domain/state.ts';
 import type { Closure } from '../../domain/values.ts';
 import type { IrFunction } from '../../ir/instructions.ts';
@@ -141,8 +140,9 @@ function canSkip(
 }
 
 /** Whether a path with an error ends at a costly call, because others like it have made that call. */
-function canDrop(interpreter: Interpreter, { state, args }: Invocation, statistics: CallStatistics): boolean {
-  const { pruning } = interpreter;
+function canDrop(interpreter: Interpreter, call: Invocation, statistics: CallStatistics): boolean {
+  const { pruning, ledger } = interpreter;
+  const { state, site, args } = call;
   if (state.errors.length === 0 || !isOverBudget(statistics) || !pruning.hasReached(Stage.Costly)) {
     return false;
   }
@@ -157,7 +157,7 @@ function canDrop(interpreter: Interpreter, { state, args }: Invocation, statisti
   if (!pruning.hasReached(Stage.Exhausted) || !needsNoRecovery(state)) return false;
   const maxCalls = hasFailedCommit(state) ? MAX_CALLS.afterCommit : MAX_CALLS.needsNoRecovery;
   if (statistics.calls <= maxCalls) return false;
-  pruning.noteGap('lost-errors');
+  ledger.noteDrop('lost-errors', site);
   return true;
 }
 
@@ -169,14 +169,16 @@ function skip(interpreter: Interpreter, closure: Closure, call: Invocation): Out
 
 /** Skips a call, or drops its path if that has errors. Reports that need all their paths are withheld. */
 function giveUp(interpreter: Interpreter, closure: Closure, call: Invocation): Outcome[] {
-  const { pruning } = interpreter;
+  const { ledger } = interpreter;
   const { errors } = call.state;
-  pruning.noteDropped(call.site);
+  ledger.noteDrop('pruned', call.site);
   if (errors.length === 0) return skip(interpreter, closure, call);
 
-  pruning.noteGap('lost-errors');
-  if (!needsNoRecovery(call.state)) pruning.unfinishedEntries.add(entrySiteOf(call.site));
-  for (const { origins } of errors) for (const { site } of origins) pruning.cutOrigins.add(site);
+  ledger.noteDrop('lost-errors', call.site);
+  if (!needsNoRecovery(call.state)) ledger.noteDrop('unfinished', call.site);
+  for (const { origins } of errors) {
+    for (const { site } of origins) ledger.noteDrop('unfollowed-failure', site);
+  }
   return [];
 }
 
@@ -194,7 +196,7 @@ export function prunedCall(
   call: Invocation,
   execute: () => Outcome[],
 ): Outcome[] {
-  const { pruning } = interpreter;
+  const { pruning, ledger } = interpreter;
   const { state, site, frame, rowIteration } = call;
   const isAtTopLevel = !frame || frame.closure.fn.kind === 'module';
   // Calls at the top level, calls in a loop over a constant table, and constructors are never pruned.
@@ -212,11 +214,11 @@ export function prunedCall(
     return giveUp(interpreter, closure, call);
   }
   if (canSkip(interpreter, closure, call, statistics)) {
-    pruning.noteDropped(site);
+    ledger.noteDrop('pruned', site);
     return skip(interpreter, closure, call);
   }
   if (canDrop(interpreter, call, statistics)) {
-    pruning.noteDropped(site);
+    ledger.noteDrop('pruned', site);
     return [];
   }
 

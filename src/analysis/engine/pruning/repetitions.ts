@@ -65,7 +65,7 @@ export class LoopRun {
    */
   admits(state: State, locals: Locals): boolean {
     const { site } = this;
-    const { pruning } = this.interpreter;
+    const { pruning, ledger } = this.interpreter;
     // A loop inside a transaction may be a retry, whose later iterations show the mistake.
     const isInTransaction = state.sessions.some(
       (session) => isActive(session) && !(session.begin && isWithin(session.begin, site)),
@@ -87,7 +87,7 @@ export class LoopRun {
 
     const { isNew, exploresFailures } = this.#record(state, locals);
     if (!exploresFailures && !isInPrunedLoop) state.prunedLoop = site;
-    if (!isNew) pruning.noteDropped(site);
+    if (!isNew) ledger.noteDrop('pruned', site);
     return isNew;
   }
 }

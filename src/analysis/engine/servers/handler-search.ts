@@ -22,7 +22,8 @@ export const searchOtherFiles = oncePer((interpreter: Interpreter): NestHandler[
     if (others.length > 0) {
       const search = new Wiring(interpreter, others, 'error-handlers');
       search.run();
-      if (search.handovers.isCut) interpreter.coverage.noteOmission('error-handlers', interpreter.entry?.at);
+      const at = interpreter.entry?.at ?? interpreter.coverage.current.at;
+      if (search.handovers.isCut) interpreter.ledger.noteOmission('error-handlers', at);
     }
     return files
       .flatMap((file) => project.load(file) ?? [])

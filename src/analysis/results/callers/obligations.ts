@@ -55,8 +55,9 @@ function obligationsAfter({ fate, origins, isFailure }: FateRecord, { assumption
 }
 
 /** The entry points that were cut, or that give their transaction or its errors to unknown code. */
-function incompleteEntriesIn({ unfinishedEntries, limits, escapes }: Run): ReadonlySet<Site> {
-  const incomplete = new Set([...unfinishedEntries, ...limits.map(({ site }) => entrySiteOf(site))]);
+function incompleteEntriesIn({ ledger, escapes }: Run): ReadonlySet<Site> {
+  const cutSites = [...ledger.sitesOf('unfinished'), ...ledger.limits.map(({ site }) => site)];
+  const incomplete = new Set(cutSites.map(entrySiteOf));
   for (const [site, { isPassed, losesError }] of escapes) {
     if (isPassed || losesError) incomplete.add(entrySiteOf(site));
   }

@@ -1,6 +1,5 @@
 /* Lists what the limits have left out of a file's analysis, for the notes of `check`. */
 import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.ts';
-import { userSite } from '../../checks/queries/report-sites.ts';
 import { encloses } from '../../domain/sites.ts';
 import type { Location } from '../../ir/instructions.ts';
 import type { Omission } from '../../result.ts';
@@ -33,7 +32,7 @@ function uncheckedInjections({ handovers }: Run, subject: Subject, scope: Projec
       entries.some(({ callee }) => callee.start === injection.callee.start) &&
       keysOf(injection).some((key) => !checked.has(key)),
   );
-  return unchecked.map(({ callee, call }) => ({ at: callee, limit: 'dependencies', call }));
+  return unchecked.map(({ callee, call }) => ({ kind: 'dependencies', at: callee, call }));
 }
 
 /** The injection that might have identified a client, if the file was too costly to be run again with it. */
@@ -45,27 +44,21 @@ function unusedInjections(run: Run, subject: Subject, scope: ProjectScope): Omis
     savedFootprintOf(call.file, scope)?.begins.some(({ at }) => at.file === subject.file) === true;
   const injections = injectionsInto(subject, scope);
   const [first] = injections.some(isCheckedByCaller) ? [] : injections;
-  return first ? [{ at: first.callee, limit: 'client', call: first.call }] : [];
+  return first ? [{ kind: 'client', at: first.callee, call: first.call }] : [];
 }
 
-function entryOmissionsOf({ coverage, reports }: Run): Omission[] {
-  const all = [...coverage.omissions].flatMap(([at, limits]) =>
-    Array.from(limits, (limit) => ({ at, limit })),
-  );
+function recordedOmissions({ ledger, reports }: Run): Omission[] {
   // An error handler whose place is unknown is assumed to run. If the route is reported even so, that
   // assumption has hidden nothing.
   const isReported = (entry: Location): boolean =>
     reports.some(
       ({ kind, site }) => kind === 'defunct-reuse' && site.chain.some(({ at }) => encloses(entry, at)),
     );
-  return all.filter(({ at, limit }) => limit !== 'error-handlers' || !isReported(at));
+  return ledger.omissions.filter(({ at, kind }) => kind !== 'error-handlers' || !isReported(at));
 }
 
 export function omissionsOf(run: Run, subject: Subject, scope: AnalysisScope): Omission[] {
+  // These are not in the ledger: finding them takes a search of the importers, which only `check` needs.
   const omittedInjections = run.wiringFiles.length > 0 ? uncheckedInjections : unusedInjections;
-  return [
-    ...(run.unjudged ?? []).map(({ site }): Omission => ({ at: userSite(site).at, limit: 'importers' })),
-    ...entryOmissionsOf(run),
-    ...(isInProject(scope) ? omittedInjections(run, subject, scope) : []),
-  ];
+  return [...recordedOmissions(run), ...(isInProject(scope) ? omittedInjections(run, subject, scope) : [])];
 }

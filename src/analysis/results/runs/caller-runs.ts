@@ -44,6 +44,6 @@ export function callersOf(
       (_, index) => !calledByOthers.some((fn) => fn === functions[index] && fn !== main),
     );
     const kinds = new Set(run.reports.map(({ kind }) => kind));
-    return { entryPoints, kinds, isComplete: run.limits.length + run.droppedPaths.length === 0 };
+    return { entryPoints, kinds, isComplete: run.ledger.gaps().size === 0 };
   });
 }

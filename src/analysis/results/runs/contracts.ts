@@ -330,6 +330,6 @@ export function runInProject(module: IrModule, text: string, given: Environment)
   if (wiringFiles.length === 0) return first;
   const wired = runWithContracts(module, { ...environment, wiringFiles });
   wired.budget.spent += first.budget.spent;
-  const isWorse = wired.limits.length > 0 || !hasIdentifiedTransaction(wired);
+  const isWorse = wired.ledger.limits.length > 0 || !hasIdentifiedTransaction(wired);
   return hasTransaction(first) && isWorse ? first : wired;
 }

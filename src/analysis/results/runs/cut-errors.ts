@@ -6,7 +6,7 @@ import type { CheckContext } from '../../checks/check.ts';
 import { userSite } from '../../checks/queries/report-sites.ts';
 import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
 import type { Site } from '../../domain/sites.ts';
-import { addLimit } from '../../engine/limits/abandoned-paths.ts';
+import { hasGap } from '../../engine/limits/gaps.ts';
 import type { IrFunction, Location } from '../../ir/instructions.ts';
 import type { Observer } from '../../kafka/events.ts';
 
@@ -40,8 +40,8 @@ export function cutErrors({ interpreter, fates }: CheckContext): Observer {
     finish() {
       for (const [at, { site, entry }] of cuts) {
         // A dropped path may have been the one that follows the error.
-        if (followed.has(at) || interpreter.coverage.hasGap('pruned', entry)) continue;
-        addLimit(interpreter, { kind: 'recursion', site, mayHideMistake: true }, entry);
+        if (followed.has(at) || hasGap(interpreter, 'pruned', entry)) continue;
+        interpreter.ledger.noteLimit({ kind: 'recursion', site, mayHideMistake: true }, entry);
       }
     },
   };

@@ -6,7 +6,7 @@
 import type { CheckReport } from '../../checks/check.ts';
 import type { FindingKind } from '../../checks/finding-kind.ts';
 import { entrySiteOf, type Site } from '../../domain/sites.ts';
-import type { Limit } from '../../engine/interpreter.ts';
+import type { Ledger } from '../../engine/limits/ledger.ts';
 
 const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
   'resend',
@@ -19,9 +19,11 @@ const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
 ]);
 
 /** Tests whether a site is a failed call whose paths were cut, or is in a caller's entry point that was. */
-export function cutTestOf(limits: readonly Limit[], cutOrigins: ReadonlySet<Site>): (site: Site) => boolean {
-  const entries = new Set(limits.flatMap(({ site, isInCaller }) => (isInCaller ? entrySiteOf(site).at : [])));
-  return (site) => cutOrigins.has(site) || entries.has(entrySiteOf(site).at);
+export function cutTestOf(ledger: Ledger): (site: Site) => boolean {
+  const failedCalls = new Set(ledger.sitesOf('unfollowed-failure'));
+  const inCallers = ledger.limits.filter(({ isInCaller }) => isInCaller);
+  const entries = new Set(inCallers.map(({ site }) => entrySiteOf(site).at));
+  return (site) => failedCalls.has(site) || entries.has(entrySiteOf(site).at);
 }
 
 export const mayBeDueToCut = (

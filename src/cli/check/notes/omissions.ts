@@ -32,10 +32,10 @@ export const OMISSIONS = {
 } as const satisfies Record<string, Cause>;
 
 function causeOf(omission: Omission, files: CheckedFiles): Cause {
-  if (!('call' in omission)) return OMISSIONS[omission.limit];
+  if (!('call' in omission)) return OMISSIONS[omission.kind];
   const call = files.spell(omission.call);
   const message =
-    omission.limit === 'client'
+    omission.kind === 'client'
       ? `This function is not checked with what ${call} passes to it, because its file takes too many steps. The rules that need the exact client are off here. Give the producer the client's type, in TypeScript or JSDoc.`
       : `This function is checked with the publishers of only some of its callers, and not with those at ${call}. Declare the class of each publisher that it gets, in TypeScript or JSDoc.`;
   return { reason: 'step-limit', message };
@@ -43,7 +43,7 @@ function causeOf(omission: Omission, files: CheckedFiles): Cause {
 
 /** One note for each place and limit. */
 export function omissionNotes(omissions: readonly Omission[], files: CheckedFiles): CallerNote[] {
-  const groups = Map.groupBy(omissions, ({ at, limit }) => `${lineKeyOf(at)} ${limit}`);
+  const groups = Map.groupBy(omissions, ({ at, kind }) => `${lineKeyOf(at)} ${kind}`);
   return [...groups.values()].flatMap(([first]) =>
     first ? { at: first.at, cause: causeOf(first, files) } : [],
   );

@@ -137,7 +137,7 @@ export class Fates {
       // A failed `connect()` or `initTransactions()` has no transaction to recover from.
       if (has(error, Status.ClosedOrReplaced) || error.table?.operation === 'init') continue;
       if (error.origins.some((origin) => this.#recovers(error, origin) !== 'no')) {
-        this.interpreter.coverage.noteOmission('second-calls', at);
+        this.interpreter.ledger.noteOmission('second-calls', at);
       }
     }
   };

@@ -72,7 +72,7 @@ export async function run(messages, options) {
   const module = lowerModule({ file: 'text.ts', text, ast: sourceOf(text).ast });
   const work = { steps: 0, faults: 0 };
   const environment = { settings: NO_SETTINGS, cwd: '.', root: undefined, parser: undefined };
-  const { limits } = runChecks(module, environment, ({ interpreter }) => {
+  const { ledger } = runChecks(module, environment, ({ interpreter }) => {
     let fuel = 0;
     const count = ({ errors }: State): void => {
       // Each entry point starts with new fuel.
@@ -88,7 +88,7 @@ export async function run(messages, options) {
       },
     };
   });
-  expect([...new Set(limits.map(({ kind }) => kind))]).toEqual([]);
+  expect([...new Set(ledger.limits.map(({ kind }) => kind))]).toEqual([]);
   return work;
 }
 
