@@ -174,5 +174,8 @@ export function withoutSettledReports(run: Run, linted: ExaminedFile): Run {
     isNeverCalledAgain(report, context);
   const reports = run.reports.filter((report) => !isSettled(report));
   if (reports.length === run.reports.length) return run;
-  return { ...run, reports, unjudged: context.importers().isComplete ? [] : heeded };
+
+  // Importers that were not all analysed are only assumed to heed a status, so `check` gives a note.
+  const unjudged = context.importers().isComplete ? [] : heeded.map(({ site }) => userSite(site).at);
+  return { ...run, reports, ledger: run.ledger.withOmissions('importers', unjudged) };
 }
