@@ -304,7 +304,9 @@ const resolverOf = perProject((from, root): ((specifier: string) => ImportTarget
     if (isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
     scope ??= scopeOf(from, root);
     const known = targetsInScope(`${scope.mode}\0${scope.folder}\0${scope.tsconfig?.file ?? ''}`, root);
-    return known.getOrInsertComputed(specifier, () => resolveBare(specifier, scope));
+    const target = known.get(specifier) ?? resolveBare(specifier, scope);
+    known.set(specifier, target);
+    return target;
   });
 });
 
