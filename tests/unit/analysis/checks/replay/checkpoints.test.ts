@@ -54,3 +54,16 @@ for (const day of await db.days()) await importRows(await db.rowsOf(day)).catch(
 
   expect(rulesIn(code)).not.toContain('require-rewind-after-abort');
 });
+
+it('reports one that goes on to the next row, which moves its checkpoint past the failed one', () => {
+  const code = `${program('', READ)}
+import { db } from 'acme';
+for await (const row of db.stream()) {
+  const producer = make();
+  await producer.connect();
+  await write(producer, [{ value: row.body }], row.id).catch(console.error);
+  await producer.disconnect();
+}`;
+
+  expect(rulesIn(code)).toContain('require-rewind-after-abort');
+});
