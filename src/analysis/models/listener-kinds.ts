@@ -1,8 +1,8 @@
 /* The emitters of Node.js that call a listener in a way of their own. */
 import { objectsInChainOf } from '../domain/prototypes.ts';
 import { libraryNameOf, constantTextOf, type Value } from '../domain/values.ts';
-import { listenersFor, mayAnyAct } from '../engine/calls/added-listeners.ts';
-import { functionsIn, irNodesIn, mayReach } from '../engine/calls/reached-code.ts';
+import { listenersFor } from '../engine/calls/added-listeners.ts';
+import { functionsIn, irNodesIn, isExit, mayReach } from '../engine/calls/reached-code.ts';
 import { isStream } from '../engine/collections/sequence-kinds.ts';
 import type { Interpreter, Invocation } from '../engine/interpreter.ts';
 import type { Operand } from '../ir/instructions.ts';
@@ -53,7 +53,7 @@ function capturesRejections(interpreter: Interpreter, call: Invocation): boolean
   );
 }
 
-/** Whether the receiver of a call passes rejections to an `error` listener that may do more than log. */
+/** Whether the receiver of a call passes rejections to an `error` listener that may end the process. */
 export function handlesRejections(interpreter: Interpreter, call: Invocation): boolean {
   const { frame, code } = call;
   if (!frame || !capturesRejections(interpreter, call)) return false;
@@ -64,5 +64,9 @@ export function handlesRejections(interpreter: Interpreter, call: Invocation): b
   const own = listenersFor(interpreter, 'error').filter(
     ({ emitter }) => references.definitionOf(emitter) === created,
   );
-  return mayAnyAct(interpreter, own);
+  const functions = own.flatMap(({ listener }) => {
+    const { code: definition } = references.definitionOf(listener) ?? {};
+    return definition?.op === 'closure' ? definition.fn : [];
+  });
+  return mayReach(interpreter, functions, isExit);
 }

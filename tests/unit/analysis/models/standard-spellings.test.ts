@@ -138,6 +138,11 @@ describe('a rejection that an emitter captures', () => {
         "events.on('error', console.error); new EventEmitter().on('error', () => process.exit(1));",
         'no-floating-transaction-call',
       ],
+      [
+        "let lastError; events.on('error', (error) => { lastError = error; });",
+        'no-floating-transaction-call',
+      ],
+      ["function stop() { process.exit(1); } events.on('error', stop);"],
       ["events.on('error', console.error); events.once('error', () => process.exit(1));"],
     ],
   );
