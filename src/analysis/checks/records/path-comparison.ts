@@ -78,10 +78,12 @@ export class PathComparison {
   /** The receipt after a commit that a call or an exit after the failure repeats. */
   receiptAt(origin: ErrorOrigin, site: Site | undefined): Receipt | undefined {
     const afterCommit = this.effects.afterCommitOf(origin);
+    // A response or the end of a job may be for the entry point's other work, and not for the records.
+    const hasOtherWork = this.effects.hasOtherWork(origin);
     return this.effects
       .afterFailureOf(origin)
       .filter(({ effect }) => effect.site === site)
       .map(({ effect }) => afterCommit.get(effect.exactKey)?.receipt)
-      .find((receipt) => receipt && !(receipt.isImplicit && this.effects.hasOtherWork(origin)));
+      .find((receipt) => receipt && (receipt.kind === 'call' || !hasOtherWork));
   }
 }

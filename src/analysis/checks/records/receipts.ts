@@ -25,32 +25,38 @@ import type { Exit, Interpreter, Invocation } from '../../engine/interpreter.ts'
 import { isCallersOutcome, isUnused } from '../../ir/uses.ts';
 import { looksLikeOtherDelivery } from '../../name-guesses/alerts.ts';
 import { looksLikeRelease } from '../../name-guesses/locks.ts';
+import { looksLikeWriting } from '../../name-guesses/records.ts';
 import {
   looksLikeCompletion,
   looksLikeResponse,
   looksLikeResponseClass,
 } from '../../name-guesses/responses.ts';
-import { pathOfCall } from './effects.ts';
+import { onlyObserves, pathOfCall } from './effects.ts';
 import type { RecordSources } from './record-sources.ts';
 
 export interface Receipt {
   readonly kind: 'call' | 'response' | 'job';
   /** The name of the function that is called. */
   readonly name?: string;
-  /** It only says that the entry point has ended, so it may be for other work than the records. */
-  readonly isImplicit?: boolean;
 }
 
 /** The path has responded to its request, or has passed it on with `next()`. */
 const HAS_RESPONDED = newMark();
 
-/** The HTTP statuses Created and Accepted. */
-const CONFIRMATIONS: readonly unknown[] = [201, 202];
-
 /** Whether nothing reads a call's result. `const details = await load(order)` confirms nothing. */
-export function isMadeForEffect({ code, frame }: Invocation): boolean {
+function isMadeForEffect({ code, frame }: Invocation): boolean {
   if (!code || !frame || code.isDiscarded) return true;
   return isUnused(code, frame.closure.fn) || isCallersOutcome(code, frame.closure.fn);
+}
+
+/**
+ * Whether an unknown call may be what a route or a job is for, so that its event is only a by-product. A call
+ * whose result is read counts only if it is named like a write, as `const user = await users.update(…)` is.
+ */
+export function isOtherWork(callee: Value, call: Invocation): boolean {
+  if (!call.code?.isAwaited || isOnRequest(callee)) return false;
+  if (isMadeForEffect(call)) return !onlyObserves(callee, call);
+  return looksLikeWriting(pathOfCall(callee, call).at(-1) ?? '');
 }
 
 function isResponse({ entry }: Interpreter, callee: Value, call: Invocation): boolean {
@@ -65,18 +71,19 @@ function comesFromOtherWork(value: Value): boolean {
   return value.kind === 'term' && value.op === 'await';
 }
 
-/** A response that has the result of other work, as after a login or a query, confirms no event. */
+const isErrorStatus = (value: Value): boolean =>
+  value.kind === 'constant' && typeof value.value === 'number' && value.value >= 400 && value.value < 600;
+
+/** A response confirms no event if it has an error's status, or the result of a login or a query. */
 function receiptOfResponse(
   { values }: Interpreter,
   state: State,
   response: readonly Value[],
 ): Receipt | undefined {
   const parts = response.flatMap((value) => partsOf(structuralValueOf(values, state, value)));
-  if (parts.some((part) => part.kind === 'constant' && CONFIRMATIONS.includes(part.value))) {
-    return { kind: 'response' };
-  }
-  const hasResult = parts.some(comesFromOtherWork);
-  return hasResult ? undefined : { kind: 'response', isImplicit: true };
+  // The status is an argument of the last call or of an earlier one, as in `response.status(404).json(…)`.
+  const given = [...response, ...parts.flatMap((part) => (part.kind === 'term' ? part.args : []))];
+  return parts.some(comesFromOtherWork) || given.some(isErrorStatus) ? undefined : { kind: 'response' };
 }
 
 export function noteResponse(interpreter: Interpreter, callee: Value, call: Invocation): void {
@@ -98,7 +105,8 @@ export function receiptOfCall(
   const isMiddleware = name === 'next' && behaviourOf(interpreter.entry).overlap === 'requests';
   if (isMiddleware || looksLikeRelease(path) || !isMadeForEffect(call)) return undefined;
   if (isResponse(interpreter, callee, call)) {
-    return name === 'render' ? undefined : receiptOfResponse(interpreter, state, [callee, ...args]);
+    const isPage = name === 'render' || name === 'redirect';
+    return isPage ? undefined : receiptOfResponse(interpreter, state, [callee, ...args]);
   }
 
   const isCallback = nameIn(untyped(callee), 'parameter') !== undefined && looksLikeCompletion(name);
@@ -114,7 +122,7 @@ export function receiptOfCall(
 export function receiptOfExit(interpreter: Interpreter, exit: Exit): Receipt | undefined {
   const { entry, kind, state, value } = exit;
   if (kind !== 'return' || entry.isScheduled) return undefined;
-  if (entry.isQueueJob || entry.kind === 'message') return { kind: 'job', isImplicit: true };
+  if (entry.isQueueJob || entry.kind === 'message') return { kind: 'job' };
 
   // A platform calls an exported `POST` like a job.
   const returnsResponse =

@@ -22,7 +22,7 @@ import {
   pathOfCall,
   type Effect,
 } from './effects.ts';
-import { isMadeForEffect, noteResponse, receiptOfCall, receiptOfExit, type Receipt } from './receipts.ts';
+import { isOtherWork, noteResponse, receiptOfCall, receiptOfExit, type Receipt } from './receipts.ts';
 import { RecordSources } from './record-sources.ts';
 
 export interface CommitEffect extends Effect {
@@ -133,10 +133,7 @@ export class RecordedEffects {
     const { interpreter } = this;
     const { state, site, args, receiver, code, isNew } = call;
     noteResponse(interpreter, callee, call);
-    const isWork = state.isOnSuccessPath && code?.isAwaited && isMadeForEffect(call);
-    if (isWork && !onlyObserves(callee, call) && !isOnRequest(callee)) {
-      this.#withOtherWork.add(entrySiteOf(site));
-    }
+    if (state.isOnSuccessPath && isOtherWork(callee, call)) this.#withOtherWork.add(entrySiteOf(site));
 
     const describe = (): Effect | undefined => {
       // An argument of another call is compared as a part of that call.
