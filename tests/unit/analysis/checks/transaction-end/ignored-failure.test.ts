@@ -74,6 +74,17 @@ describe('a relay', () => {
     ]);
   });
 
+  it('is told to use one transaction only if its receipt is for the whole loop', () => {
+    const batch = `${PRELUDE}
+      const rows = await db.unsent();
+      for (const row of rows) await publish(row).catch(console.error);
+      await db.markSent(rows);`;
+    const advice = 'Use one transaction for the whole loop, or a retry sends its earlier records again.';
+
+    expect(messageTextsOf(batch)).toEqual([expect.stringContaining(advice)]);
+    expect(messageTextsOf(relay(LOG))).toEqual([expect.not.stringContaining(advice)]);
+  });
+
   it('is told the receipt, and gets no fix', () => {
     expect(messageTextsOf(relay(LOG))).toEqual([
       expect.stringMatching(
@@ -208,6 +219,30 @@ it.each([
       response.json(order);
     });`,
   ],
+  [
+    'a route that reads the result of its update',
+    `express().put('/', async (request, response) => {
+      const user = await db.updateUser(request.body);
+      await publish({ text: user.id }).catch(console.error);
+      response.sendStatus(204);
+    });`,
+  ],
+  [
+    'a job that reads the result of sending a mail',
+    `new Worker('mail', async (job) => {
+      const { messageId } = await db.mailer.sendMail(job.data);
+      await publish({ text: messageId }).catch(console.error);
+    });`,
+  ],
+  ...['sendStatus(404)', "status(401).json({ error: 'denied' })", 'redirect(request.query.to)'].map(
+    (answer) => [
+      `a route that answers with ${answer}`,
+      `express().get('/', async (request, response) => {
+      await publish(request.body).catch(console.error);
+      response.${answer};
+    });`,
+    ],
+  ),
   [
     'a route that has deleted a session',
     `express().post('/logout', async (request, response) => {
