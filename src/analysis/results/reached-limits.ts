@@ -1,4 +1,4 @@
-/* Places the limits that an analysis has reached in the linted file. */
+/* For each limit that an analysis has reached, chooses the node of the linted file at which to report it. */
 import {
   MAX_CALL_DEPTH,
   MAX_FILE_BYTES,
@@ -49,7 +49,7 @@ export function gapsAtNode(run: Run, { range: [start, end] }: TSESTree.Node): Se
   const gaps = gapsAt(run, at);
   if (run.intended && gapsAt(run.intended, at).has('pruned')) gaps.add('pruned');
   // Any entry point may need a file that was not loaded.
-  if (run.project.limits.length > 0) gaps.add('cut');
+  if (run.project.limits.length > 0) gaps.add('limit');
   return gaps;
 }
 
@@ -94,7 +94,8 @@ function executionLimitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reach
     const isReportedAtEntry = kind === 'states' || kind === 'steps';
     const node =
       nodeOf(nodes, isReportedAtEntry ? siteToReportAt(entry, firstOperation, nodes, ast) : site) ?? ast;
-    // What an import runs into at its top level is reported in the imported file.
+    // `import './tables.js'` may reach a limit in that file's top level. If the linted file has no
+    // transaction, that is reported only when tables.js is linted.
     if ((node === ast || node.type === T.ImportDeclaration) && !hasTransaction(run)) return undefined;
     const remote = isReportedAtEntry
       ? undefined

@@ -53,7 +53,7 @@ export function withoutDeadRetry(context: FixContext): Repair[] {
   if (!contains(handler.parent, call) || directOperationsAt(context, call).size === 0) return [];
   const removal = removalAround(context, deadTest);
   // A path that the analysis has cut short might pass the test.
-  return removal && !context.analysis.gapsAt(deadTest).has('cut')
+  return removal && !context.analysis.gapsAt(deadTest).has('limit')
     ? [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }]
     : [];
 }

@@ -144,6 +144,6 @@ export function forcedDeadTest(context: FixContext): Repair[] {
     removal = decided(sourceCode, decision.test, decision.side, isPure);
   }
   // A path that the analysis has cut short might pass the test.
-  if (!removal || analysis.gapsAt(node).has('cut')) return [];
+  if (!removal || analysis.gapsAt(node).has('limit')) return [];
   return [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }];
 }

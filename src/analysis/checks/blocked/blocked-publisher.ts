@@ -56,7 +56,7 @@ export const blockedPublisher: Check = (context) => {
 
   function isBlocked(sequel: Sequel, error: ErrorRecord, origin: ErrorOrigin): boolean {
     if (sequel === 'iteration') return !followedByBegin.has(origin.site);
-    // results/notes/settled-reports.ts withdraws the report, unless an importer's second call confirms it.
+    // results/notes/excused-reports.ts withdraws the report, unless an importer's second call confirms it.
     return fates.isNextCallBlocked(error, origin) ?? sequel === 'importers';
   }
 

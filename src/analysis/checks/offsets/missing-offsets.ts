@@ -51,7 +51,7 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
 
   /** Whether the analysis has dropped paths of an entry point that may send the offsets. */
   const mayHaveMissedOffsets = (entry: IrFunction | undefined): boolean => {
-    const isCut = hasGap(interpreter, 'cut', entry);
+    const isCut = hasGap(interpreter, 'limit', entry);
     // In a file that is analysed only as a distant caller, a cut-off entry point gets a note, not a report.
     if (isCut && interpreter.project.isDistantCaller) return true;
     const isPartial = isCut || hasGap(interpreter, 'pruned', entry);

@@ -4,7 +4,7 @@
  *   catch (error) { if (error instanceof ProducerFencedException) throw error; return false; }
  *
  * swallowed.ts usually accepts a returned status, but not this `false`: the handler throws when its caller
- * must recover, so `false` means "carry on". results/notes/settled-reports.ts finds callers that recover
+ * must recover, so `false` means "carry on". results/notes/excused-reports.ts finds callers that recover
  * anyway.
  */
 import { categoryDoc, categoryOf, isRowId, SKIPPED_RECOVERY } from '../../../taxonomy/index.ts';

@@ -1,4 +1,4 @@
-/* Records the paths that the engine abandons, and why. */
+/* Ends the paths that the engine abandons. A limit goes into the ledger, and any other end fires `ended`. */
 import type { Site } from '../../domain/sites.ts';
 import type { Outcome, State } from '../../domain/state.ts';
 import type { IrFunction } from '../../ir/instructions.ts';
@@ -17,7 +17,8 @@ export function noteLimit(
 ): void {
   // A wiring file runs only to supply dependencies. Its limits are reported when it is linted itself.
   if (interpreter.wiring) return;
-  // A caller has steps in reserve until it reaches a transaction that no other file has checked.
+  // In a file that begins no transaction itself, an entry point gets only a part of its steps at first. The
+  // rest is its reserve, which it gets when it reaches a transaction that no other file checks.
   const isInCaller = interpreter.reserve > 0;
   const begins = fn.at.file === interpreter.project.linted.file && namesBegin(fn);
   interpreter.ledger.noteLimit({
@@ -34,8 +35,8 @@ export function noteOversizedTable({ ledger }: Interpreter, { errors }: State, s
 }
 
 /**
- * Counts the uses of `null` or `undefined` as an object or a function inside installed packages. See
- * package-calls.ts.
+ * Counts the paths that end in an installed package with a TypeError, as in `this.serializer.encode(record)`
+ * without a serializer. If no path succeeds, package-calls.ts repeats the call with `areIgnored` set.
  */
 export const typeErrorsOf = runState<{ count: number; areIgnored: boolean }>(() => ({
   count: 0,

@@ -47,5 +47,5 @@ export function gapsAt(run: Pick<Interpreter, 'ledger' | 'coverage' | 'project'>
 /** Whether each error that can reach a test has been followed there. */
 export function hasFollowedErrorsTo(interpreter: Interpreter, test: Location): boolean {
   const gaps = gapsAt(interpreter, test);
-  return !gaps.has('cut') && !gaps.has('lost-errors');
+  return !gaps.has('limit') && !gaps.has('lost-errors');
 }

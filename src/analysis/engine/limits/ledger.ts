@@ -1,5 +1,5 @@
 /*
- * Lists what the limits have left unchecked in one run. The code that cuts something writes an entry here,
+ * Lists what the limits have left unchecked in one run. The code that cuts something records that here,
  * and these files derive the rest:
  *
  * - gaps.ts: whether a check or a fix has seen all paths to some code.
@@ -21,19 +21,22 @@ export interface Limit {
    * begin a transaction.
    */
   readonly mayHideMistake: boolean;
-  /** The entry point has reached no transaction, or only those that are analysed in their own files. */
+  /**
+   * The linted file begins no transaction itself, and this entry point has reached none, or only those that
+   * are checked in their own files. The limit then gets a note instead of a report.
+   */
   readonly isInCaller?: boolean;
 }
 
-/** What pruning has lost at a site. One dropped path can lose all four. */
+/** What pruning has lost. `giveUp` in pruning/calls.ts can record all four kinds for one path. */
 type DropKind =
   /** A path that resembles others was dropped, or a call was skipped. */
   | 'pruned'
   /** As a result, some error was not followed to all the tests that it can reach. */
   | 'lost-errors'
-  /** The path still had a broken producer. */
+  /** The path had an operation's error, and had not closed or replaced its producer. `check` has a note. */
   | 'unfinished'
-  /** The site is a call that had failed on the path, which might have recovered. */
+  /** The site is the call that had failed on that path. cut-paths.ts drops reports of a missing recovery. */
   | 'unfollowed-failure';
 
 type OmissionKind =
@@ -51,71 +54,74 @@ type OmissionKind =
 /** Code that was not executed. `check` has a note at `at`. */
 export type Omission =
   | { readonly kind: OmissionKind; readonly at: Location }
-  /** The function at `at` is not checked with the dependencies, or the client, that `call` passes. */
+  /**
+   * The function at `at` is not checked with the dependencies, or the client, that `call` passes. These two
+   * are never in a ledger: results/notes/omissions.ts computes them.
+   */
   | { readonly kind: 'dependencies' | 'client'; readonly at: Location; readonly call: Location };
 
 /** `entry` is the entry point, or the top level, that lacks the path. */
-type Cut =
+type Item =
   | ({ readonly is: 'limit'; readonly entry: IrFunction } & Limit)
   | { readonly is: 'drop'; readonly entry: IrFunction; readonly kind: DropKind; readonly site: Site }
   | ({ readonly is: 'omission' } & Omission);
 
-/** Why an entry point was not analysed on all its paths. It is `cut` if it has reached a limit. */
-export type Gap = 'cut' | 'pruned' | 'lost-errors';
+/** Why an entry point was not analysed on all its paths. */
+export type Gap = 'limit' | 'pruned' | 'lost-errors';
 
 export class Ledger {
-  readonly #cuts: Cut[];
+  readonly #items: Item[];
   /** The entry points that have each kind of drop at a site. A costly run repeats a drop many times. */
   readonly #knownDrops = new Map<string, Set<IrFunction>>();
   readonly #runningEntry: () => IrFunction;
 
-  constructor(runningEntry: () => IrFunction, cuts: Cut[] = []) {
+  constructor(runningEntry: () => IrFunction, items: Item[] = []) {
     this.#runningEntry = runningEntry;
-    this.#cuts = cuts;
+    this.#items = items;
   }
 
   noteLimit(limit: Limit, entry = this.#runningEntry()): void {
-    this.#cuts.push({ is: 'limit', entry, ...limit });
+    this.#items.push({ is: 'limit', entry, ...limit });
   }
 
   noteDrop(kind: DropKind, site: Site): void {
     const entry = this.#runningEntry();
     const entries = this.#knownDrops.getOrInsert(`${kind} ${site.id}`, new Set());
-    if (!entries.has(entry)) this.#cuts.push({ is: 'drop', entry, kind, site });
+    if (!entries.has(entry)) this.#items.push({ is: 'drop', entry, kind, site });
     entries.add(entry);
   }
 
   noteOmission(kind: OmissionKind, at: Location): void {
-    this.#cuts.push({ is: 'omission', kind, at });
+    this.#items.push({ is: 'omission', kind, at });
   }
 
   /** A copy with further omissions. Several lints can share a finished run, so its ledger must not change. */
   withOmissions(kind: OmissionKind, places: readonly Location[]): Ledger {
-    const added = places.map((at): Cut => ({ is: 'omission', kind, at }));
-    return new Ledger(this.#runningEntry, [...added, ...this.#cuts]);
+    const added = places.map((at): Item => ({ is: 'omission', kind, at }));
+    return new Ledger(this.#runningEntry, [...added, ...this.#items]);
   }
 
   get limits(): Limit[] {
-    return this.#cuts.filter((cut) => cut.is === 'limit');
+    return this.#items.filter((item) => item.is === 'limit');
   }
 
   /** Those of one place are listed together. An omission may be repeated. */
   get omissions(): Omission[] {
-    const omissions = this.#cuts.filter((cut) => cut.is === 'omission');
+    const omissions = this.#items.filter((item) => item.is === 'omission');
     return [...Map.groupBy(omissions, ({ at }) => at).values()].flat();
   }
 
   sitesOf(kind: DropKind): Site[] {
-    return this.#cuts.flatMap((cut) => (cut.kind === kind ? cut.site : []));
+    return this.#items.flatMap((item) => (item.kind === kind ? item.site : []));
   }
 
   /** The gaps of all entry points, or of those that pass a test. */
   gaps(isIncluded: (entry: IrFunction) => boolean = () => true): Set<Gap> {
     const gaps = new Set<Gap>();
-    for (const cut of this.#cuts) {
-      if (cut.is === 'omission' || !isIncluded(cut.entry)) continue;
-      if (cut.is === 'limit') gaps.add('cut');
-      else if (cut.kind === 'pruned' || cut.kind === 'lost-errors') gaps.add(cut.kind);
+    for (const item of this.#items) {
+      if (item.is === 'omission' || !isIncluded(item.entry)) continue;
+      if (item.is === 'limit') gaps.add('limit');
+      else if (item.kind === 'pruned' || item.kind === 'lost-errors') gaps.add(item.kind);
     }
     return gaps;
   }

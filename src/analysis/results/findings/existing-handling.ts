@@ -23,17 +23,18 @@ export function recreatesProducer({ outcomes, intended }: Run, { call }: CheckRe
 function outcomesAfter({ outcomes, operations }: Run, { call, operation, client }: CheckReport): Outcome[] {
   const ofCall = outcomes.filter(({ origins }) => origins.some(({ site }) => site === call));
   if (operation !== 'abort') return ofCall;
-  // With most clients, it is right to keep the producer after a successful abort.
+  // If the client still works after a successful abort, only the paths on which that fails must recover.
   if (ofCall.length > 0 && !breaksOnFailedSend(client)) return ofCall;
 
-  // An abort's own error is often only logged, so add the failures that lead to the abort.
+  // Otherwise the error that led to the abort needs a recovery too. Here a caller gets only that one:
+  //   catch (error) { await tx.abort().catch(console.error); throw error; }
   const begin = operations.get(call)?.begin?.at;
   const ofTransaction = outcomes.filter(({ origins }) =>
     origins.some((origin) => begin && origin.begin?.at === begin),
   );
   const aborted = [...ofCall, ...ofTransaction.filter(({ isAborted }) => isAborted)];
   if (aborted.length > 0) return aborted;
-  // No path gets past the abort. A failed commit shows what the code around the transaction does.
+  // No path has got past the abort, so go by what the code around the transaction does after a failed commit.
   return ofTransaction.filter(({ origins }) => origins[0]?.call?.table.operation === 'commit');
 }
 
@@ -48,7 +49,7 @@ const allRecover = (run: Run, outcomes: readonly Outcome[]): boolean =>
   outcomes.length > 0 && outcomes.every((outcome) => recovers(run, outcome));
 
 /** Whether every path on which the call of a report fails leads to a new producer or an exit. */
-export function isRecovered(run: Run, report: CheckReport): boolean {
+export function recoversOnEveryPath(run: Run, report: CheckReport): boolean {
   return allRecover(run, outcomesAfter(run, report));
 }
 
@@ -85,7 +86,10 @@ export function mayBeRecoveredByCaller(run: Run, report: CheckReport): boolean {
   );
 }
 
-/** The tests that some errors pass, in the handlers that reach the test at a site. */
+/**
+ * The tests that can be true, in the same handlers as the dead test at a site. The advice must not ask for
+ * one of those again. In `error.code === 90 || error.code === -144`, that is the second test.
+ */
 export function liveTestsBeside({ tests }: Run, { at }: Site): TestRecord[] {
   const handlers = new Set([...(tests.get(at)?.origins.values() ?? [])].map(({ handler }) => handler));
   return [...tests.values()].filter(

@@ -18,12 +18,13 @@ const injectionsInto = (subject: Subject, scope: ProjectScope): Injection[] =>
     .filter(({ callee }) => callee.file === subject.file);
 
 /**
- * The functions that are checked with some of their dependencies only, as `Job` is if the last call is left
- * out:
+ * The calls that pass a publisher in an argument or a field with which the function was never checked. A
+ * limit applies to the number of calls that are checked. If it leaves out the third, that is listed for its
+ * `audit`:
  *
  *   new Job({ bus }); new Job({ bus: other }); new Job({ bus, audit });
  */
-function uncheckedInjections({ handovers }: Run, subject: Subject, scope: ProjectScope): Omission[] {
+function dependencyOmissions({ handovers }: Run, subject: Subject, scope: ProjectScope): Omission[] {
   const keysOf = ({ callee, keys }: Injection): string[] => keys.map((key) => `${callee.start} ${key}`);
   const entries = handovers.injections.filter(({ isEntry, keys }) => isEntry && keys.length > 0);
   const checked = new Set(entries.flatMap(keysOf));
@@ -36,7 +37,7 @@ function uncheckedInjections({ handovers }: Run, subject: Subject, scope: Projec
 }
 
 /** The injection that might have identified a client, if the file was too costly to be run again with it. */
-function unusedInjections(run: Run, subject: Subject, scope: ProjectScope): Omission[] {
+function clientOmissions(run: Run, subject: Subject, scope: ProjectScope): Omission[] {
   const isInferredHere = [...run.assumptions.keys()].some(({ file }) => file === subject.file);
   if (!isInferredHere || !mayBePassedProducer(run) || run.budget.spent < MAX_STEPS_TO_REFINE) return [];
   // After `new Pump(producer).start()`, the importer's own run checks the transaction with the exact client.
@@ -48,8 +49,8 @@ function unusedInjections(run: Run, subject: Subject, scope: ProjectScope): Omis
 }
 
 function recordedOmissions({ ledger, reports }: Run): Omission[] {
-  // An error handler whose place is unknown is assumed to run. If the route is reported even so, that
-  // assumption has hidden nothing.
+  // If it is unknown whether `app.use(onError)` gets a route's errors, it is assumed to. That can only hide a
+  // report, so a route that is reported anyway needs no note.
   const isReported = (entry: Location): boolean =>
     reports.some(
       ({ kind, site }) => kind === 'defunct-reuse' && site.chain.some(({ at }) => encloses(entry, at)),
@@ -59,6 +60,6 @@ function recordedOmissions({ ledger, reports }: Run): Omission[] {
 
 export function omissionsOf(run: Run, subject: Subject, scope: AnalysisScope): Omission[] {
   // These are not in the ledger: finding them takes a search of the importers, which only `check` needs.
-  const omittedInjections = run.wiringFiles.length > 0 ? uncheckedInjections : unusedInjections;
+  const omittedInjections = run.wiringFiles.length > 0 ? dependencyOmissions : clientOmissions;
   return [...recordedOmissions(run), ...(isInProject(scope) ? omittedInjections(run, subject, scope) : [])];
 }

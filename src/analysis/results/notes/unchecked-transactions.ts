@@ -7,7 +7,7 @@ import { isInstalledFor } from '../../project/installed/installed-paths.ts';
 import { hasClientDependency } from '../../project/resolution/packages.ts';
 import { projectRootOf } from '../../project/resolution/project-root.ts';
 import { resolveSpecifier } from '../../project/resolution/resolver.ts';
-import type { Begin, FailureFate, Escape, Footprint } from '../../result.ts';
+import type { Begin, FailureSummary, Escape, Footprint } from '../../result.ts';
 import { lineKeyOf, locationKey } from '../line-key.ts';
 import {
   footprintsOf,
@@ -67,7 +67,7 @@ export function untracedIn(linted: ExaminedFile): UncheckedTransaction[] {
 function causeOfEscape(
   { callee, specifier, wrapped, losesError }: Escape,
   linted: FileSummary,
-  commits: readonly FailureFate[],
+  commits: readonly FailureSummary[],
 ): Cause {
   if (losesError) return UNKNOWN_CALLBACK;
   if (wrapped) {

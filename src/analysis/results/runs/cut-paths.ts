@@ -1,6 +1,8 @@
 /*
- * Drops the reports that may be due to paths that were cut off, as when an entry point runs out of steps. A
- * mistake that one path has shown, such as a resend, still stands. A report that something is missing, such
+ * Drops the reports that may be due to missing paths: pruning has given up on a path of the failed call, or
+ * an entry point has reached a limit in a file that only calls a transaction (`Limit.isInCaller`).
+ *
+ * A mistake that one path has shown, such as a resend, still stands. A report that something is missing, such
  * as a recovery or an `await`, does not: it may be in the part that was not executed.
  */
 import type { CheckReport } from '../../checks/check.ts';
@@ -19,7 +21,7 @@ const SHOWN_BY_ONE_PATH: ReadonlySet<FindingKind> = new Set([
 ]);
 
 /** Tests whether a site is a failed call whose paths were cut, or is in a caller's entry point that was. */
-export function cutTestOf(ledger: Ledger): (site: Site) => boolean {
+export function missingPathsTestOf(ledger: Ledger): (site: Site) => boolean {
   const failedCalls = new Set(ledger.sitesOf('unfollowed-failure'));
   const inCallers = ledger.limits.filter(({ isInCaller }) => isInCaller);
   const entries = new Set(inCallers.map(({ site }) => entrySiteOf(site).at));

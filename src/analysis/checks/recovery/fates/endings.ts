@@ -1,6 +1,8 @@
 /*
- * Says what has become of the producer when a path leaves its entry point: whether a later call can get it,
- * and if none is known to, why. The warnings, the fixes and `explain` ask for this through fates.ts.
+ * Gives the fate of the producer when a failed path leaves its entry point. The warnings and the fixes get
+ * that fate through fates.ts. `explain` also gets the reason why a kept producer is not reported as reused:
+ *
+ *   export const publish = (record) => transact(producer, record); // nobody is known to call it again
  */
 import type { ErrorOrigin, ErrorRecord } from '../../../domain/errors.ts';
 import { contentsOf, type HeapObject } from '../../../domain/heap.ts';
@@ -88,7 +90,7 @@ export class Endings {
         return { fate: fate === 'closed' ? 'replaced' : 'discarded' };
       }
       if (fate === 'returned') return { fate, silenceReasonOf: whyNoReuseIsKnown };
-      // A closed producer needs a silence reason only if the entry point is known to run again, like a route.
+      // A route runs again and gets the closed producer, so `explain` must say why that is not reported.
       if (fate === 'closed' && behaviourOf(entry).repeats) return { fate, silenceReasonOf };
       if (fate !== 'kept') return { fate };
 
@@ -99,7 +101,7 @@ export class Endings {
     };
   };
 
-  /** Returns a function that says why no later call is known to get the producer of an exit, if none is. */
+  /** For `explain`: why no reuse of the producer was seen. Undefined if one was, or no call can follow. */
   #explainMissingReuse(exit: Exit, error: ErrorRecord): Explanation {
     const { interpreter } = this;
     const { entry } = exit;

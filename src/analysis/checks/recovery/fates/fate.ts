@@ -17,6 +17,11 @@ interface FateTraits {
   readonly isKeptAfterCall?: true;
 }
 
+/*
+ * One path shows `exits`, `replaced`, `closed`, `discarded`, `returned` or `kept` (endings.ts). If it seems
+ * to keep the producer, `fateAcrossPaths` in fates.ts looks at the other paths. That can answer with any fate
+ * except `discarded` and `returned`.
+ */
 const FATES = {
   /** The process ends, or begins no further transaction. */
   exits: { isHandled: true, isGone: true },
@@ -32,7 +37,7 @@ const FATES = {
   unknown: {},
   /** It is kept, and its abort has succeeded, which with librdkafka shows that it still works. */
   usable: { isUnrecovered: true },
-  /** The same, and the program would recover if that abort failed, so it keeps only a producer that works. */
+  /** Like `usable`, but the program recovers if the abort fails: `await tx.abort().catch(exit)`. */
   checked: {},
   /** It is kept, but the failure stops what would make the next call, as `server.close()` does. */
   stopped: { isUnrecovered: true, isKeptInCall: true },

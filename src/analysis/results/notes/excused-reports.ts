@@ -10,12 +10,12 @@ import { entrySiteOf, type Site } from '../../domain/sites.ts';
 import { isOnlyCalledIn } from '../../ir/uses.ts';
 import { isInPublishedPackage, workspaceImportersOf } from '../../project/package-index.ts';
 import { loadModule } from '../../project/parse.ts';
-import type { FailureFate, Footprint } from '../../result.ts';
+import type { FailureSummary, Footprint } from '../../result.ts';
 import { commitLinesOf } from '../findings/commits.ts';
 import { asksForRecovery, footprintOf } from '../footprint.ts';
 import { lineKeyOf } from '../line-key.ts';
 import type { Run } from '../runs/run-checks.ts';
-import { callerOutcomesIn, type CallerOutcomes } from './caller-outcomes.ts';
+import { callerFailuresIn, type CallerFailures } from './caller-failures.ts';
 import { nearestImportersOf, type ExaminedFile, type Importers } from './importers.ts';
 import { savedKeyOf } from './saved-lines.ts';
 
@@ -33,9 +33,9 @@ const savedCommitsOf = (report: CheckReport, { run, linted }: Context): string[]
   commitLinesOf(report, run).flatMap((commit) => savedKeyOf(linted, commit) ?? []);
 
 /** What the importers do when the call of a report fails, or the commit of its transaction. */
-function outcomesAfter(report: CheckReport, context: Context): CallerOutcomes {
+function failuresAfter(report: CheckReport, context: Context): CallerFailures {
   const calls = [savedLineAt(report.call, context), ...savedCommitsOf(report, context)];
-  return callerOutcomesIn(context.importers().footprints, ({ call }) => calls.includes(lineKeyOf(call)));
+  return callerFailuresIn(context.importers().footprints, ({ call }) => calls.includes(lineKeyOf(call)));
 }
 
 /** A route or a consumer's handler is called by its framework, and not by an importer. */
@@ -54,10 +54,13 @@ const mayHaveOutsideCallers = ({ linted: { file, root } }: Context): boolean =>
  *
  * All outermost callers must recover: a script that exits does not excuse a service that ignores the status.
  *
- * The importers also decide about a handler whose successful abort shows that the producer works. They may
- * exit when that abort fails, and a scheduler's next run may make up for the failed one.
+ * The importers also decide about a handler that only aborts, if a successful abort shows that the producer
+ * works. That does not apply to a route or a consumer's handler, or to a loop that drops records.
+ *
+ *   catch (error) { await tx.abort(); }  // sync.js
+ *   sync().catch(() => process.exit(1)); // main.js exits if the abort fails
  */
-function isStatusHeeded(report: CheckReport, context: Context): boolean {
+function isSwallowingExcused(report: CheckReport, context: Context): boolean {
   const { kind, detail, origin, client, dropsInLoop, site } = report;
   if (kind !== 'swallowed') return false;
   const returnsStatus = detail === 'status';
@@ -72,13 +75,13 @@ function isStatusHeeded(report: CheckReport, context: Context): boolean {
   // If the importers cannot be judged, any of them may heed the status.
   if (!isComplete || handler === undefined) return exist && returnsStatus;
 
-  const { failures, outermostFiles } = outcomesAfter(report, context);
+  const { failures, outermostFiles } = failuresAfter(report, context);
   // An importer's run executes the same handler, and reports it unless the importer recovers.
   const reportsHandler = ({ reports }: Footprint): boolean =>
     reports.some((other) => asksForRecovery(other) && other.at === handler);
   // A route that keeps the producer, and at most turns the status into its response.
-  const onlyResponds = (failure: FailureFate): boolean =>
-    failures.includes(failure) && failure.keeping?.isFinal === true && !failure.keeping.reaction;
+  const onlyResponds = (failure: FailureSummary): boolean =>
+    failures.includes(failure) && failure.keeping?.hasNoCallerToAct === true && !failure.keeping.reaction;
   const isIgnored = outermostFiles.some(
     (footprint) => reportsHandler(footprint) || (returnsStatus && footprint.failures.some(onlyResponds)),
   );
@@ -86,7 +89,7 @@ function isStatusHeeded(report: CheckReport, context: Context): boolean {
 }
 
 /** Whether each importer calls a function, and none passes it on, as in `subscribe('orders', publish)`. */
-function isOnlyCalledByImporters({ entry }: FailureFate, context: Context): boolean {
+function isOnlyCalledByImporters({ entry }: FailureSummary, context: Context): boolean {
   const { file, root, parser } = context.linted;
   const name = context.run.project.linted.functions.find(({ at }) => at === entry)?.name;
   if (name === undefined || root === undefined || mayHaveOutsideCallers(context)) return false;
@@ -108,9 +111,9 @@ function isTransactionEnded(report: CheckReport, context: Context): boolean {
   const { footprints, isComplete } = context.importers();
   if (!isComplete) return false;
 
-  const isOfTransaction = (commits: readonly string[]) => (failure: FailureFate) =>
+  const isOfTransaction = (commits: readonly string[]) => (failure: FailureSummary) =>
     failure.commits.some((commit) => commits.includes(commit));
-  const { failures, outermost } = callerOutcomesIn(
+  const { failures, outermost } = callerFailuresIn(
     footprints,
     isOfTransaction(savedCommitsOf(report, context)),
   );
@@ -141,7 +144,7 @@ function isFailedAbortHandled(report: CheckReport, context: Context): boolean {
   if (!context.importers().isComplete) return false;
 
   const commits = savedCommitsOf(report, context);
-  const { outermostFiles } = outcomesAfter(report, context);
+  const { outermostFiles } = failuresAfter(report, context);
   const isReportedThere = outermostFiles
     .flatMap(({ reports }) => reports)
     .some((other) => other.kind === report.kind && other.commits.some((commit) => commits.includes(commit)));
@@ -164,18 +167,18 @@ function isNeverCalledAgain({ needsImporter, site }: CheckReport, context: Conte
     .some(({ kind, at }) => kind === 'blocked' && at === blocker);
 }
 
-export function withoutSettledReports(run: Run, linted: ExaminedFile): Run {
+export function withoutExcusedReports(run: Run, linted: ExaminedFile): Run {
   const context = { run, linted, importers: lazy(() => nearestImportersOf(linted, new Map())) };
-  const heeded = run.reports.filter((report) => isStatusHeeded(report, context));
-  const isSettled = (report: CheckReport): boolean =>
-    heeded.includes(report) ||
+  const swallowing = run.reports.filter((report) => isSwallowingExcused(report, context));
+  const isExcused = (report: CheckReport): boolean =>
+    swallowing.includes(report) ||
     isTransactionEnded(report, context) ||
     isFailedAbortHandled(report, context) ||
     isNeverCalledAgain(report, context);
-  const reports = run.reports.filter((report) => !isSettled(report));
+  const reports = run.reports.filter((report) => !isExcused(report));
   if (reports.length === run.reports.length) return run;
 
   // Importers that were not all analysed are only assumed to heed a status, so `check` gives a note.
-  const unjudged = context.importers().isComplete ? [] : heeded.map(({ site }) => userSite(site).at);
+  const unjudged = context.importers().isComplete ? [] : swallowing.map(({ site }) => userSite(site).at);
   return { ...run, reports, ledger: run.ledger.withOmissions('importers', unjudged) };
 }
