@@ -67,3 +67,18 @@ for await (const row of db.stream()) {
 
   expect(rulesIn(code)).toContain('require-rewind-after-abort');
 });
+
+it('reports one that downloads each row, and goes on after a failure', () => {
+  const code = `${program('', READ)}
+import { db } from 'acme';
+for await (const row of db.stream()) {
+  const response = await fetch(row.url);
+  const value = await response.text();
+  const producer = make();
+  await producer.connect();
+  await write(producer, [{ value }], row.id).catch(console.error);
+  await producer.disconnect();
+}`;
+
+  expect(rulesIn(code)).toContain('require-rewind-after-abort');
+});
