@@ -1,11 +1,13 @@
 /* The emitters of Node.js that call a listener in a way of their own. */
+import { reachableFrom } from '../../support/work-list.ts';
 import { objectsInChainOf } from '../domain/prototypes.ts';
 import { libraryNameOf, constantTextOf, type Value } from '../domain/values.ts';
 import { listenersFor } from '../engine/calls/added-listeners.ts';
-import { functionsIn, irNodesIn, isExit, mayReach } from '../engine/calls/reached-code.ts';
+import { functionsIn, irNodesIn, mayReach } from '../engine/calls/reached-code.ts';
 import { isStream } from '../engine/collections/sequence-kinds.ts';
 import type { Interpreter, Invocation } from '../engine/interpreter.ts';
-import type { Operand } from '../ir/instructions.ts';
+import type { IrFunction, Operand } from '../ir/instructions.ts';
+import { successorsOf } from '../ir/liveness.ts';
 import { calleeNameOf, instructionsOf } from '../ir/uses.ts';
 import { constantKeyOf, References } from '../project/references.ts';
 import { optionOf } from './intrinsics.ts';
@@ -53,7 +55,17 @@ function capturesRejections(interpreter: Interpreter, call: Invocation): boolean
   );
 }
 
-/** Whether the receiver of a call passes rejections to an `error` listener that may end the process. */
+/** Whether a function exits before its first branch, unlike `if (isFatal(error)) process.exit(1)`. */
+function alwaysExits({ blocks }: IrFunction): boolean {
+  const unconditional = reachableFrom(blocks.slice(0, 1), (block) =>
+    block.terminator.op === 'jump' ? successorsOf(block) : [],
+  );
+  return [...unconditional].some(({ instructions }) =>
+    instructions.some((code) => code.op === 'call' && code.path.join('.') === 'process.exit'),
+  );
+}
+
+/** Whether the receiver of a call passes rejections to an `error` listener that always ends the process. */
 export function handlesRejections(interpreter: Interpreter, call: Invocation): boolean {
   const { frame, code } = call;
   if (!frame || !capturesRejections(interpreter, call)) return false;
@@ -68,5 +80,5 @@ export function handlesRejections(interpreter: Interpreter, call: Invocation): b
     const { code: definition } = references.definitionOf(listener) ?? {};
     return definition?.op === 'closure' ? definition.fn : [];
   });
-  return mayReach(interpreter, functions, isExit);
+  return functions.some(alwaysExits);
 }

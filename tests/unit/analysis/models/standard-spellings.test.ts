@@ -142,7 +142,12 @@ describe('a rejection that an emitter captures', () => {
         "let lastError; events.on('error', (error) => { lastError = error; });",
         'no-floating-transaction-call',
       ],
-      ["function stop() { process.exit(1); } events.on('error', stop);"],
+      ["events.on('error', () => { process.exitCode = 1; });", 'no-floating-transaction-call'],
+      [
+        "events.on('error', (error) => { if (error.isFatal) process.exit(1); });",
+        'no-floating-transaction-call',
+      ],
+      ["function stop(error) { console.error(error); process.exit(1); } events.on('error', stop);"],
       ["events.on('error', console.error); events.once('error', () => process.exit(1));"],
     ],
   );
