@@ -44,6 +44,7 @@ describe('a transaction that an error of `produce()` leaves open', () => {
   it.each([
     'publish(value).catch(() => process.exit(1));',
     'await publish(value);',
+    'await publish(config.publish.value);',
     'await publish(value); // A failure of publish ends the script.',
   ])('ends with `%s`', (caller) => {
     expect(strictRulesIn(withCaller(caller))).toEqual([]);
@@ -62,6 +63,7 @@ describe('a transaction that an error of `produce()` leaves open', () => {
     "await publish(first); subscribe('orders', publish);",
     'await publish(first); export const handlers = { publish };',
     'await publish(first); export { publish };',
+    'await publish(first); topic.publish(publish);',
     'await publish(first); export { publish as save };',
     'await publish(first); export default publish;',
     'await publish(first); export const save = (value) => publish(value);',
