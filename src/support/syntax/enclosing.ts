@@ -33,13 +33,15 @@ export function enclosingCatch(node: TSESTree.Node): TSESTree.CatchClause | unde
   return undefined;
 }
 
-/** Whether a node is inside a loop of its function. */
-export function isInLoop(node: TSESTree.Node): boolean {
+/** The innermost loop around a node, within its function. */
+export function enclosingLoop(node: TSESTree.Node): TSESTree.Node | undefined {
   for (let at: TSESTree.Node | undefined = node.parent; at && !isFunction(at); at = at.parent) {
-    if (isLoop(at)) return true;
+    if (isLoop(at)) return at;
   }
-  return false;
+  return undefined;
 }
+
+export const isInLoop = (node: TSESTree.Node): boolean => enclosingLoop(node) !== undefined;
 
 export const topLevelOf = (node: TSESTree.Node): TSESTree.ProgramStatement =>
   node.parent?.parent ? topLevelOf(node.parent) : (node as TSESTree.ProgramStatement);

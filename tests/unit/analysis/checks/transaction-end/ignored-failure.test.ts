@@ -76,9 +76,11 @@ describe('a relay', () => {
 
   it('is told to use one transaction only if its receipt is for the whole loop', () => {
     const batch = `${PRELUDE}
-      const rows = await db.unsent();
-      for (const row of rows) await publish(row).catch(console.error);
-      await db.markSent(rows);`;
+      while (await db.hasRows()) {
+        const rows = await db.unsent();
+        for (const row of rows) await publish(row).catch(console.error);
+        await db.markSent(rows);
+      }`;
     const advice = 'Use one transaction for the whole loop, or a retry sends its earlier records again.';
 
     expect(messageTextsOf(batch)).toEqual([expect.stringContaining(advice)]);
