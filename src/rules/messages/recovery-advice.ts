@@ -55,7 +55,7 @@ export const shouldRepeatCommit = (situation: Situation): boolean =>
   situation.producerOwner === undefined;
 
 export const afterAnyError = (situation: Situation): string =>
-  shouldRepeatCommit(situation) ? `${REPEAT_COMMIT}, then throw. After any error` : 'After any error';
+  shouldRepeatCommit(situation) ? `${REPEAT_COMMIT}, then throw. On any error` : 'After any error';
 
 /**
  * Whether the advice is KIP-1050's, where an abortable error needs only an abort. The Node.js clients differ

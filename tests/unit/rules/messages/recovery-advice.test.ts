@@ -183,7 +183,7 @@ describe('with librdkafka, whose abort can lose the next record', () => {
 
 describe('a relay or a job', () => {
   const FIRST_STEP =
-    'Try a timed-out commit 3 times, then throw. After any error, even from the begin or the abort,';
+    'Try a timed-out commit 3 times, then throw. On any error, even from the begin or the abort,';
   const relayWith = (handler: string, caller: string): string => `
     async function relay() {
       const rows = await outbox.pending();

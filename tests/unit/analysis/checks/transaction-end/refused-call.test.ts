@@ -24,7 +24,7 @@ const JOB = "cron.schedule('* * * * *', async () => publish(await load()));";
 const HELP =
   'After a failed commit, do not resend the records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.';
 const JOB_HELP =
-  'Try a timed-out commit 3 times, then throw. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. Skip timer ticks during a run.';
+  'Try a timed-out commit 3 times, then throw. On any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. Skip timer ticks during a run.';
 
 it('reports the next begin of the same call', () => {
   expect(lint(publisher("console.warn('slow');", LOOP), 'a.js')).toMatchObject([

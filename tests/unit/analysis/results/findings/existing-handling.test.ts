@@ -49,7 +49,7 @@ async function main() {
 main().catch(console.error);`;
 
   expect(messagesIn(script).map((message) => message.replace(/.*?\. /, ''))).toEqual([
-    'Try a timed-out commit 3 times, then throw. After any error, call `process.exit(1)` (a restart may resend committed records).',
+    'Try a timed-out commit 3 times, then throw. On any error, call `process.exit(1)` (a restart may resend committed records).',
   ]);
 });
 
