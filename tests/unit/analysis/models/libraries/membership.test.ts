@@ -15,7 +15,8 @@ describe("lodash's includes", () => {
     ['lodash-es/includes', 'default'],
     ['lodash-es/includes.js', 'default'],
   ])('is modelled if it comes from %s', async (specifier, name) => {
-    const real = await exportOf(specifier, name);
+    // A bundler or a compiler adds the extension, but Node.js does not.
+    const real = await exportOf(specifier.replace(/includes$/, 'includes.js'), name);
     const handler = "if (listed(['ProducerFencedException'], e.name)) throw e;";
 
     for (const collection of [['a'], ['b'], { key: 'a' }, 'bar', undefined]) {
