@@ -51,6 +51,7 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
       'incorrect/valid-transactional-producer/bingo-numbers.ts': '-invalid-producer',
       'incorrect/valid-transactional-producer/sea-charts.mjs': '-invalid-producer',
       'incorrect/no-replay-after-commit/weather-alerts.mjs': '-abortable-test',
+      'known-misses/middleware-composed-with-reduce-right.ts': '-outside',
     },
   },
   {
@@ -72,14 +73,7 @@ export const LINK_DIFFERENCES: readonly LinkDifference[] = [
     },
   },
   {
-    links: [
-      'a CommonJS barrel',
-      'a function that imports on demand',
-      'an ES barrel of CommonJS',
-      'assigned properties',
-      'await import()',
-      'class fields',
-    ],
+    links: ['a CommonJS barrel', 'a function that imports on demand', 'an ES barrel of CommonJS'],
     cause: "A caller's exit ends an open transaction only if each importer calls the function by its name.",
     programs: {
       'known-misses/cache-filled-after-an-await.js': '+left-open',
