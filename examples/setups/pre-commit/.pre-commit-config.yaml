@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 1c2324ab54bb6baa39603048d1943e1cf9c4194a
+    rev: 3726be61aad01faa2cb4a74c358a71692273ca9f
     hooks:
       - id: kafka-transactions
         args: [--fix]
