@@ -62,6 +62,11 @@ const CLIENT_ID = `Literal[value=/^(${readFileSync(new URL('src/clients/profile.
   .match(/(?<=ClientId =[^;]*')[\w-]+(?=')/g)
   .join('|')})$/]`;
 
+const MISSING_IN_EDITORS = [
+  { object: 'RegExp', property: 'escape' },
+  { object: 'Promise', property: 'try' },
+].map((member) => ({ ...member, message: "The rules also run on an editor's Node.js 22, which lacks it." }));
+
 export default defineConfig(
   globalIgnores([
     'dist',
@@ -118,6 +123,11 @@ export default defineConfig(
     },
   },
   {
+    files: ['src/**/*.ts'],
+    ignores: ['src/cli/**'],
+    rules: { 'no-restricted-properties': ['error', ...MISSING_IN_EDITORS] },
+  },
+  {
     // What became of a producer is decided in one place, so that the reports and the notes cannot disagree.
     files: ['src/analysis/{checks,results}/**/*.ts'],
     ignores: ['src/analysis/checks/recovery/fates/**'],
@@ -134,7 +144,11 @@ export default defineConfig(
           ],
         },
       ],
-      'no-restricted-properties': ['error', { property: 'reactions', message: 'Ask `context.fates`.' }],
+      'no-restricted-properties': [
+        'error',
+        ...MISSING_IN_EDITORS,
+        { property: 'reactions', message: 'Ask `context.fates`.' },
+      ],
     },
   },
   {

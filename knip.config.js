@@ -12,6 +12,7 @@ export default {
     'scripts/bench/*-process.ts',
     'scripts/build/typescript-parser.mjs',
     'scripts/compare/*.mjs',
+    'tests/system/hosts/print-reports.mjs',
     'scripts/testing/install-broker-clients.ts',
     'src/deferred.ts',
     '.eslint-doc-generatorrc.js',

@@ -41,7 +41,8 @@ const deferred = {
 
 const common = {
   platform: 'node',
-  target: 'node26',
+  // The oldest Node.js on which an editor runs the rules.
+  target: 'node22',
   // A rule must load code synchronously, under Yarn's Plug'n'Play too. The files of esm/ wrap the bundle for
   // `import`.
   format: 'cjs',

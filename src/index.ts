@@ -1,3 +1,4 @@
+import './support/get-or-insert.ts';
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
 import { hasOversizedTransaction, isFileSkipped, mayHaveUncheckedTransaction } from './analysis/index.ts';
@@ -69,6 +70,8 @@ interface KafkaTransactions extends ESLint.Plugin {
    * to the working directory.
    */
   readonly fingerprint: (folder?: string) => string;
+  /** The plugin itself, for `const { default: plugin } = require(…)`. */
+  readonly default: KafkaTransactions;
 }
 
 const plugin: KafkaTransactions = {
@@ -76,7 +79,12 @@ const plugin: KafkaTransactions = {
   rules: ruleModules,
   configs: {} as KafkaTransactions['configs'],
   fingerprint,
+  get default() {
+    return plugin;
+  },
 };
+// Tools that copy or serialise a plugin must not meet this cycle.
+Object.defineProperty(plugin, 'default', { enumerable: false });
 
 for (const name of Object.keys(presets) as PresetName[]) {
   const config = {

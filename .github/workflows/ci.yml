@@ -24,6 +24,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: mamba-org/setup-micromamba@v3
       # Includes `npm run test:hosts`, and installs the tools that it needs.
       - run: .ci/run
 
@@ -80,6 +81,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: mamba-org/setup-micromamba@v3
       - run: npm ci
       - run: npm run test:hosts
       - run: npm run test:broker -- fixes correct-programs outbox coordinator-restart graceful-shutdown

@@ -34,6 +34,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run
       - uses: changesets/action@v1
         with:

@@ -49,6 +49,6 @@ export function invocationOf(cwd: string, folder: string = packageFolder()): str
   if (process.versions['pnp'] !== undefined) return `yarn run ${PROGRAM}`;
   // `--no` forbids an install. Without `--`, npm would take the options that follow for its own.
   if (isInstalledAbove(cwd, folder)) return `npx --no -- ${PROGRAM}`;
-  const script = join(folder, manifest.bin[PROGRAM]);
+  const script = join(folder, 'dist', `${PROGRAM}.js`);
   return `node ${quoted(isInside(cwd, script) ? relativePath(script, cwd) : withForwardSlashes(script))}`;
 }

@@ -421,7 +421,7 @@ describe('the manual', () => {
       new RegExp(`^\\| ${what} +\\| (.*?) +\\|$`, 'm').exec(textOf('docs/integrations.md'))?.[1] ?? '';
 
     expect(manifest.engines.node).toBe('>=26.0.0');
-    expect(row('Node.js')).toBe('26 and later');
+    expect(row('Node.js')).toMatch(/^26 and later;/);
     expect(row('ESLint')).toMatch(/^8\.57, 9 and 10;/);
     expect(testManifest.devDependencies.oxlint).toBe('~1.94.0');
     expect(row('oxlint')).toMatch(/^1\.94 to /);

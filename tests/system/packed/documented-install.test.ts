@@ -142,6 +142,17 @@ for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12]) {
       expect(await run(`npm ci && ${CHECK}`, folder, env)).toMatchObject(REPORTED);
     });
 
+    it('names the remedy if the install has skipped the build', async () => {
+      const folder = await newProject();
+      await succeeds(`${INSTALL} --allow-git=root --ignore-scripts git+${repositoryUrl}`, folder, env);
+
+      expect(await run(CHECK, folder, env)).toEqual({
+        status: 2,
+        stdout: '',
+        stderr: expect.stringMatching(/^kafka-transactions: .*--ignore-scripts=false.*\.$/m) as string,
+      });
+    });
+
     it("downloads no unrelated package if the README's install fails", async () => {
       const folder = await newProject();
       const { url, downloads } = await registryWithNamesake();

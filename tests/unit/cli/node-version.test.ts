@@ -1,4 +1,4 @@
-/* The built package and its `prepare` script, on a Node.js that is too old. */
+/* The command and the `prepare` script, on a Node.js that is too old. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,7 +8,7 @@ import { posingAs, versionOfNodejs } from '../../harness/older-node.ts';
 import { project } from '../../harness/temporary-project.ts';
 
 const root = path.join(import.meta.dirname, '../../..');
-const CLI = path.join(root, 'dist/kafka-transactions.js');
+const CLI = path.join(root, 'bin/kafka-transactions.js');
 const { engines } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as {
   engines: { node: string };
 };
@@ -43,11 +43,4 @@ describe.each([
 
 it.each([`${OLDEST}.0.0`, '100.0.0'])('the command runs on Node.js %s', (version) => {
   expect(run(process.execPath, [posingAs(version), CLI, 'check', 'a.js']).status).toBe(0);
-});
-
-// An editor runs ESLint with a Node.js of its own.
-it.each(['index.js', 'index.cjs', 'taxonomy.js', 'taxonomy.cjs'])('%s does not test the version', (file) => {
-  const loaded = run(process.execPath, [posingAs(TOO_OLD), path.join(root, 'dist', file)]);
-
-  expect(loaded).toMatchObject({ status: 0, stderr: '' });
 });

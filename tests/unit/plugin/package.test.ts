@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { Linter, type ESLint } from 'eslint';
+import { defineConfig } from 'eslint/config';
 import { describe, expect, it } from 'vitest';
 
 const require = createRequire(new URL('../../../package.json', import.meta.url));
@@ -32,6 +34,36 @@ describe('the built package', () => {
     });
     expect(plugin.rules).toBeTypeOf('object');
     expect(plugin.configs).toBeTypeOf('object');
+  });
+
+  it('gives the plugin as the `default` of require, without listing that member', () => {
+    const plugin = require(name) as LoadedPlugin & { default: unknown };
+
+    expect(plugin.default).toBe(plugin);
+    expect(Object.keys(plugin)).not.toContain('default');
+  });
+
+  it('can be named in `extends` after a default import, but not after a namespace import', async () => {
+    const namespace = await import('../../../dist/index.js');
+    const lintWith = (plugin: ESLint.Plugin): Linter.LintMessage[] =>
+      new Linter().verify(
+        '',
+        defineConfig({ plugins: { 'kafka-transactions': plugin }, extends: ['kafka-transactions/strict'] }),
+      );
+
+    expect(lintWith(namespace.default)).toEqual([]);
+    // docs/troubleshooting.md quotes this error.
+    expect(() => lintWith(namespace)).toThrow('Cannot redefine plugin "kafka-transactions"');
+  });
+
+  it('leaves the methods of Map and WeakMap alone if they exist', () => {
+    const script = `
+      const methods = () => [new Map(), new WeakMap()].flatMap((map) => [map.getOrInsert, map.getOrInsertComputed]);
+      const before = methods();
+      require('${name}');
+      util.isDeepStrictEqual(methods(), before)`;
+
+    expect(execFileSync(process.execPath, ['--print', script], { encoding: 'utf8' })).toContain('true');
   });
 
   it('gives the members of the plugin to a namespace import', () => {
