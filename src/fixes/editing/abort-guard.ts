@@ -44,7 +44,7 @@ export function abortGuardAt(
   place: TSESTree.Node,
   newCatch?: { readonly error: string; readonly margin: string },
 ): string | undefined {
-  if (mayLogAbortError(context)) return loggingGuard(context, place);
+  if (mayLogAbortError(context)) return context.omitsAbortGuard ? '' : loggingGuard(context, place);
   const { sourceCode, finding } = context;
   const producer = calledMethod(finding.call)?.receiver;
   if (producer && declaresBlockingAbort(context, producer)) return ''; // it returns nothing with a `.catch()`

@@ -36,8 +36,8 @@ const MAX_GUESSES = 4;
  * The candidates that make a branch of the reported handler its default. The first choice is the branch for
  * other application-recoverable errors. Any other is a guess, which must be shown to replace the producer.
  */
-export function defaultRecovery(context: FixContext): Unnamed[] {
-  const { node: handler, detail } = context.finding;
+export function defaultRecovery(context: FixContext, handler = context.finding.node): Unnamed[] {
+  const { detail } = context.finding;
   if (!isHandler(handler)) return [];
   const all = guardedRecoveriesOf(context, handler);
 

@@ -1,4 +1,4 @@
-import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
+import { enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.ts';
 import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.ts';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.ts';
 import { isGlobalName } from '../../support/syntax/variables.ts';
@@ -28,6 +28,7 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   // The handler returns a status. Callers rely on that for some errors, and only the user knows for which.
   if (detail === 'status') return [];
   if (detail === 'unawaited') return withAwait(context, node);
+  if (detail === 'abort') return droppedAbortFixes(context);
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
   const isPooled = context.analysis.allFindings.some(
     (other) => other.detail === 'pooled' && other.error === error,
@@ -39,6 +40,14 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   if (detail === 'skipped' || detail === 'other-operation') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
   return [...defaults, ...throwBesideResend(context), ...others, ...addedDefault(context)];
+}
+
+/** Throwing the abort's error helps only if the handler does no more than that for unknown errors. */
+function droppedAbortFixes(context: FixContext): Candidate<MessageIds>[] {
+  const { node, related } = context.finding;
+  if (related?.type === T.ThrowStatement) return rethrown(context, node);
+  const handler = related && enclosingCatch(related);
+  return handler ? named('makeDefault', defaultRecovery(context, handler)) : [];
 }
 
 /** Awaits the promise that a `try` returns, so that its `catch` gets the error. */

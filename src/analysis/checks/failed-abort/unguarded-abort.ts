@@ -16,6 +16,7 @@ import { encloses, isWithin, type Site } from '../../domain/sites.ts';
 import { maskOf, rowsIn, without } from '../../domain/variants.ts';
 import { errorsIn } from '../../engine/errors/error-flow.ts';
 import type { Exit } from '../../engine/interpreter.ts';
+import { isPicked } from '../../kafka/errors/effects.ts';
 import { certainOrigins, reportError, type Check } from '../check.ts';
 import { hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.ts';
 import { callFrom } from '../queries/report-sites.ts';
@@ -62,11 +63,12 @@ const isPassedOnAnyway = ({ error, recipient }: AbortCause): boolean =>
  *   if (error.name === 'TransactionAbortableException') await producer.abortTransaction();
  *   throw error;
  */
-function needsOnlyAbort({ table }: ErrorRecord, { mask }: ErrorOrigin): boolean {
+function needsOnlyAbort({ table }: ErrorRecord, origin: ErrorOrigin): boolean {
   if (!table) return false;
-  const others = [...rowsIn(table, without(mask, maskOf(table, 'producer-abortable')))];
-  const abortsOnTimeout = table.operation === 'send' && profileOf(table.client).behaviour.followsKipHandling;
-  return others.every((row) => abortsOnTimeout && isTimeout(row));
+  // With the Node.js clients, the help would drop the abort's error, which swallowed-abort.ts reports.
+  if (!profileOf(table.client).behaviour.followsKipHandling) return isPicked(origin);
+  const others = [...rowsIn(table, without(origin.mask, maskOf(table, 'producer-abortable')))];
+  return others.every((row) => table.operation === 'send' && isTimeout(row));
 }
 
 /** @param resultTaint - The errors in the value that the entry point returns or throws, one bit for each. */

@@ -11,8 +11,8 @@ import {
   type Mistake,
   type TransactionState,
 } from '../../../taxonomy/index.ts';
-import type { ErrorRecord } from '../../domain/errors.ts';
-import { maskOf, type VariantTable } from '../../domain/variants.ts';
+import type { ErrorOrigin, ErrorRecord } from '../../domain/errors.ts';
+import { maskOf, overlap, type VariantTable } from '../../domain/variants.ts';
 
 const variantsWhere = (table: VariantTable, test: (variant: ErrorVariant) => boolean): bigint =>
   table.variants.reduce((mask, variant, index) => (test(variant) ? mask | (1n << BigInt(index)) : mask), 0n);
@@ -110,6 +110,10 @@ export const unusableVariants = (table: VariantTable): bigint =>
  */
 export const lastingVariants = (table: VariantTable): bigint =>
   ['send', 'sendOffsets', 'commit'].includes(table.operation) ? unusableVariants(table) : 0n;
+
+/** Whether a test, such as `if (isAbortable(error))`, has kept the errors that need a recovery off a path. */
+export const isPicked = ({ call, mask }: ErrorOrigin): boolean =>
+  call !== undefined && !overlap(mask, lastingVariants(call.table) | unknownVariants(call.table));
 
 /** The errors with which librdkafka says that the call itself has timed out, and must be resumed. */
 export const timeoutVariants = (table: VariantTable): bigint =>

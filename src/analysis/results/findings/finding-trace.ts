@@ -153,6 +153,9 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
   const named = earlier ? undefined : error;
   const failure = origin ? failureSteps(origin, named) : [];
   if (detail === 'other-operation') return [...failure, [offender, action]];
+  if (detail === 'abort') {
+    return [...failure, [report.call, 'the abort fails too'], [site, `this handler ${action}`]];
+  }
   if (detail === 'unawaited') {
     return [
       ...failure.slice(0, 1),

@@ -55,7 +55,8 @@ const mayHaveOutsideCallers = ({ linted: { file, root } }: Context): boolean =>
  * All outermost callers must recover: a script that exits does not excuse a service that ignores the status.
  *
  * The importers also decide about a handler that only aborts, if a successful abort shows that the producer
- * works. That does not apply to a route or a consumer's handler, or to a loop that drops records.
+ * works, and about one that drops the abort's error. That does not apply to a route or a consumer's handler,
+ * or to a loop that drops records.
  *
  *   catch (error) { await tx.abort(); }  // sync.js
  *   sync().catch(() => process.exit(1)); // main.js exits if the abort fails
@@ -67,7 +68,8 @@ function isSwallowingExcused(report: CheckReport, context: Context): boolean {
   const isUsable =
     origin?.followsAbort === true && profileOf(client).behaviour.abortProves.includes('usable');
   const isLeftToCallers =
-    returnsStatus || (isUsable && !dropsInLoop && !isCalledByFramework(report, context));
+    returnsStatus ||
+    ((isUsable || detail === 'abort') && !dropsInLoop && !isCalledByFramework(report, context));
   if (!isLeftToCallers) return false;
 
   const { exist, isComplete } = context.importers();
