@@ -26,7 +26,7 @@ export const noParallelSends = createRule({
     },
     topics: {
       problem:
-        'With {{client}}, overlapping sends to different topics fail, because only the first adds its partition to the transaction.',
+        'With {{client}}, overlapping sends to different partitions fail, because only the first adds its partition to the transaction.',
       help: 'Await each {{method}} before you start the next.',
     },
     offsets: {

@@ -22,13 +22,27 @@ function isEventOfElements(interpreter: Interpreter, { state, receiver, args }: 
   return isStream(interpreter, optionOf(interpreter, state, receiver, interpreter.values.constant('input')));
 }
 
+/** The methods that end a stream's events, or remove a listener. */
+const STOPS_EVENTS = /^(?:destroy|close|unpipe|off|removeListener|removeAllListeners)$/;
+
+/** Whether a listener takes one element only: `stream.destroy(); await publish(header);`. */
+function stopsBeforeAwait(listener: IrFunction): boolean {
+  const instructions = listener.blocks.flatMap((block) => block.instructions);
+  const waits = instructions.filter(({ op }) => op === 'await');
+  return instructionsOf([listener], 'call').some(
+    (call) => STOPS_EVENTS.test(calleeNameOf(call)) && waits.every(({ at }) => call.at.end <= at.start),
+  );
+}
+
 /** Whether a call such as `stream.on('data', listener)` adds a listener whose calls can overlap. */
 export function addsDataListener(interpreter: Interpreter, call: Invocation): boolean {
   if (!isEventOfElements(interpreter, call)) return false;
+  const listeners = call.args.flatMap(functionsIn);
+  if (listeners.some(stopsBeforeAwait)) return false;
   // `stream.pause(); await publish(record); stream.resume();` holds the next element back.
   return !mayReach(
     interpreter,
-    call.args.flatMap(functionsIn),
+    listeners,
     ({ code }) => code.op === 'call' && calleeNameOf(code) === 'pause',
   );
 }

@@ -11,6 +11,9 @@ import { sameNames, type Library } from './libraries/library.ts';
 /** The function of the model that runs a callback of a stream whose concurrency is above one. */
 export const RUN_IN_STREAM = 'runInStream';
 
+/** The function of the model that computes one element of a stream's `map`. */
+export const STREAM_STEP = 'streamStep';
+
 export const ITERATORS: Library = {
   source: `
 function map(callback) {
@@ -55,9 +58,9 @@ function ${RUN_IN_STREAM}(step, item) {
 }
 function map(callback, options) {
   // Awaiting an unknown value would count as waiting for a lock.
-  const step = async (item) => await callback(isUnknown(item) ? item : await item, {});
-  if (!isAboveOne(asWritten(options?.concurrency))) return lazyStream(this, step);
-  return lazyStream(Array.from(this, (item) => ${RUN_IN_STREAM}(step, item)), (result) => result);
+  const ${STREAM_STEP} = async (item) => await callback(isUnknown(item) ? item : await item, {});
+  if (!isAboveOne(asWritten(options?.concurrency))) return lazyStream(this, ${STREAM_STEP});
+  return lazyStream(Array.from(this, (item) => ${RUN_IN_STREAM}(${STREAM_STEP}, item)), (result) => result);
 }
 function flatMap(callback, options) {
   return map.call(this, async (item) => {

@@ -3,8 +3,6 @@
  * depends on one.
  */
 import { perProject, perSnapshot } from '../project/snapshot.ts';
-import { allImportersOf, filesMentioningNear } from '../project/package-index.ts';
-import { readSource } from '../project/file-system.ts';
 import { scanFile } from '../project/file-scan.ts';
 import { importsClient, namesClient, exportersFor } from '../project/source-files.ts';
 import { reachability } from '../../support/work-list.ts';
@@ -73,16 +71,3 @@ export const reachesClient = throughDependencies(importsClient);
 export const reachesExposure = throughDependencies(mayExpose);
 export const reachesKafka: FileTest = (file, root) =>
   reachesClient(file, root) || reachesTransactionFile(file, root);
-
-/** An id from a variable, such as `process.env.ID`, may be undefined. */
-const WRITTEN_ID = /transactional\W?id['"]?:\s*['"`]/i;
-
-/**
- * Whether a file creates a transactional producer, although no code that can import it names a method that
- * begins a transaction.
- */
-export const makesIdleProducer: FileTest = (file, root) =>
-  scanFile(file).spelling.makesProducer &&
-  WRITTEN_ID.test(readSource(file) ?? '') &&
-  allImportersOf(file, root) !== undefined &&
-  ['transaction', 'beginTransaction'].every((name) => filesMentioningNear(file, root, name).length === 0);

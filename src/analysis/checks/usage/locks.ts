@@ -95,6 +95,10 @@ const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
     return !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site));
   });
 
+/** Whether a wait is for the call that has run a transaction: `await publish(order)` gives `order.id`. */
+const awaitsTransaction = ({ sessions }: State, wait: Site): boolean =>
+  sessions.some(({ begin }) => begin !== undefined && isWithin(begin, wait));
+
 const isFlagOrPromise = (value: Value): boolean =>
   value.kind === 'promise' || (value.kind === 'constant' && value.value === true);
 
@@ -233,7 +237,7 @@ class Locks {
       } else if (isCallResult(value)) {
         this.#waits.noteWait(value, site);
         this.#helpers.noteWait(state, value, site);
-      } else if (isUnknownPromise(state, value)) {
+      } else if (isUnknownPromise(state, value) && !awaitsTransaction(state, site)) {
         this.#noteLock(state, site);
       }
     },

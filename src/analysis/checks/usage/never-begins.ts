@@ -3,7 +3,7 @@
  *
  * A transactional librdkafka producer sends records or offsets, although no transaction can be open: no code
  * begins one, or only another branch of the same consumer callback does. Silent unless the producer is
- * private to its file, or no file of its package names a begin.
+ * private to its file.
  *
  * Reported, with Confluent's client:
  *   await producer.send(record);
@@ -19,7 +19,6 @@ import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import type { Entry } from '../../engine/interpreter.ts';
 import { idsOf } from '../../kafka/creations.ts';
 import { namesBegin } from '../../selection/relevance.ts';
-import { makesIdleProducer } from '../../selection/transaction-files.ts';
 import { about, type Check } from '../check.ts';
 import { isExportedOrReturned } from '../queries/exits.ts';
 
@@ -31,17 +30,12 @@ const isCertainlySet = (value: Value): boolean =>
   value.kind === 'constant' || (value.kind === 'term' && (value.op === 'template' || value.op === '+'));
 
 export const neverBegins: Check = ({ interpreter, report }) => {
-  const {
-    linted,
-    options: { root },
-  } = interpreter.project;
+  const { linted } = interpreter.project;
   /**
    * The transactional producers that have not escaped to unknown code, and that no entry point leaves in a
    * transaction.
    */
   const notBegun = new Set<Value>();
-  /** Those of them that no other file can begin a transaction on. */
-  const idle = new Set<Value>();
   const beginningEntries = new Set<Entry | undefined>();
   /** The entry points that send without a transaction. Their offsets are part of the same mistake. */
   const sendingEntries = new Set<Entry | undefined>();
@@ -66,11 +60,7 @@ export const neverBegins: Check = ({ interpreter, report }) => {
   return {
     created(creation) {
       const { client, site, created } = creation;
-      if (profileOf(client).behaviour.operationsOn !== 'producer') return;
-      if (site.at.file !== linted.file) {
-        if (root === undefined || !makesIdleProducer(site.at.file, root)) return;
-        idle.add(created);
-      }
+      if (profileOf(client).behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
       if (idsOf(interpreter, creation).some((id) => typeof id === 'object' && isCertainlySet(id.value))) {
         notBegun.add(created);
       }
@@ -87,7 +77,8 @@ export const neverBegins: Check = ({ interpreter, report }) => {
         !notBegun.has(producer) ||
         sendsInTransaction.has(site) ||
         mayBeginElsewhere(entry) ||
-        (!idle.has(producer) && (isExportedOrReturned(interpreter, producer) || isHeldForOthers(producer)));
+        isExportedOrReturned(interpreter, producer) ||
+        isHeldForOthers(producer);
       if (operation === 'send') sendingEntries.add(entry);
       const isRefused = operation === 'send' || (operation === 'sendOffsets' && !sendingEntries.has(entry));
       if (isRefused && notBegun.has(producer)) {
@@ -104,9 +95,7 @@ export const neverBegins: Check = ({ interpreter, report }) => {
     },
     retained(_state, value, target) {
       // Other code can reach a producer that is stored in an unknown object, or in one of another file.
-      if (target.kind !== 'object' || (target.site.at.file !== linted.file && !idle.has(value))) {
-        notBegun.delete(value);
-      }
+      if (target.kind !== 'object' || target.site.at.file !== linted.file) notBegun.delete(value);
     },
   };
 };

@@ -3,7 +3,7 @@
  *
  * A send starts while another of its transaction is pending, with a client that then mixes up their sequence
  * numbers. Or the client merges the requests of overlapping calls: those that add an offset, or that send to
- * different topics.
+ * different partitions. Only different topics show that the partitions differ.
  *
  * Missed: sends through a limiter or a queue whose concurrency is unknown.
  *

@@ -17,12 +17,11 @@ import { newMark, State, type Outcome } from '../../domain/state.ts';
 import { isRejected } from '../../domain/values.ts';
 import type { Location } from '../../ir/instructions.ts';
 import { behaviourOf } from './entry-kinds.ts';
-import { invoke, type Result } from './invoke.ts';
+import { invoke } from './invoke.ts';
 import type { Entry, Invocation, Interpreter } from '../interpreter.ts';
 import { afterMiddleware } from '../servers/middleware.ts';
 import { searchOtherFiles } from '../servers/handler-search.ts';
 import { clearSettledPromises } from '../self-clearing-promises.ts';
-import { survivesRejections } from '../errors/unhandled-rejections.ts';
 import { runState } from '../run-state.ts';
 
 /** The path has stopped a timer, a server or a consumer, so that there may be no further call. */
@@ -122,20 +121,19 @@ function withinLimit(starts: readonly Start[]): Start[] {
 }
 
 /** The different states from which the entry point may run again. */
-function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly Result[]): Start[] {
+function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly Outcome[]): Start[] {
   const { repeats, consumes } = behaviourOf(entry);
   const mayReplace = outcomes.some(
     ({ state }) => state.marks & WROTE_FAILURE_STATE || state.errors.some(isReplaced),
   );
   const isAlwaysClosed = alwaysCloses(outcomes);
   const starts = new Map<string, Start>();
-  for (const { state, isThrow, isRejection } of outcomes) {
+  for (const { state, isThrow } of outcomes) {
     // `catch { await producer.close(); controller.abort(); }` has ended a loop. A call that never happens
     // would seem to reuse its producer.
     if (state.marks & STOPPED_BY_FAILURE && state.errors.some(isClosedInLoop)) continue;
-    const isCrash =
-      isThrow && repeats === 'after-return' && !(isRejection && survivesRejections(interpreter));
-    const isCalledAgain = !(state.marks & STOPPED) && repeats !== undefined && !isCrash;
+    const isCalledAgain =
+      !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
     const certainErrors = isCalledAgain
       ? state.errors.filter((error) => interpreter.host.outlastsCall(state, error))
       : [];
@@ -202,7 +200,7 @@ export function callAgain(
   interpreter: Interpreter,
   entry: Entry,
   first: Site,
-  outcomes: readonly Result[],
+  outcomes: readonly Outcome[],
 ): void {
   let optionalSteps = 0;
   const remaining = new Set(startsAfter(interpreter, entry, outcomes));

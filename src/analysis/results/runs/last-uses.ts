@@ -7,7 +7,6 @@
 import type { CheckContext } from '../../checks/check.ts';
 import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
 import { isArgument } from '../../engine/entry-points/invoke.ts';
-import { survivesRejections } from '../../engine/errors/unhandled-rejections.ts';
 import type { Exit, Interpreter } from '../../engine/interpreter.ts';
 
 const STREAM_METHOD = /^_?(?:writev?|transform|flush|final)$/;
@@ -37,10 +36,10 @@ export function deferIsLastUse(
   propagates: boolean,
 ): () => boolean {
   const isUnhandledRejection = !propagates && !has(error, Status.Caught | Status.Surfaced);
-  const endsProcess = isUnhandledRejection && !survivesRejections(interpreter);
   // A producer that was passed in may still be used by the code that has passed it.
   const isLastCall = !lifetimes.mayRunAgain(exit, error) && !isArgument(error.producer, exit.site);
   const endsStream = isStreamMethod(interpreter, exit) && (propagates || has(error, Status.Surfaced));
   const method = interpreter.coverage.current;
-  return () => endsProcess || isLastCall || (endsStream && !lifetimes.outlives(error.producer, method));
+  return () =>
+    isUnhandledRejection || isLastCall || (endsStream && !lifetimes.outlives(error.producer, method));
 }

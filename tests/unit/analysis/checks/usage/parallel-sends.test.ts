@@ -3,7 +3,7 @@ import { platformatic } from '../../../../harness/client-preludes.ts';
 import { TestProject } from '../../../../harness/linted-project.ts';
 
 const HELP = (method: string): string => `Await each \`${method}()\` before you start the next.`;
-const TOPICS = `With @platformatic/kafka, overlapping sends to different topics fail, because only the first adds its partition to the transaction. ${HELP('send')}`;
+const TOPICS = `With @platformatic/kafka, overlapping sends to different partitions fail, because only the first adds its partition to the transaction. ${HELP('send')}`;
 const OFFSETS = `@platformatic/kafka sends only the first of the offsets that are added at the same time, so a restart duplicates records. ${HELP('addOffset')}`;
 const NO_CONSUMER =
   '`addOffset()` is refused, because the consumer has not been added to this transaction. Await `addConsumer(consumer)` first, in each transaction.';
