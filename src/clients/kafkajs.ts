@@ -464,14 +464,10 @@ export const kafkajs: ClientProfile = {
   },
   transactional: {
     idKeys: [['transactionalId']],
-    // kafkajs documentation, "Transactions" and "Producing messages" (idempotent); nothing is checked at run
-    // time.
-    required: [
-      { path: ['idempotent'], value: true, whenAbsent: 'fault' },
-      { path: ['maxInFlightRequests'], value: 1, whenAbsent: 'fault' },
-    ],
-    // src/producer/index.js: an idempotent producer with `retries: 0` throws.
-    idempotenceNeedsRetries: true,
+    // The documentation asks for `idempotent: true` and `maxInFlightRequests: 1`. But `transaction()` always
+    // makes an idempotent sender, with a lock for each broker: src/producer/index.js, eosManager/index.js;
+    // tests/system/broker/kafkajs-settings.broker.ts.
+    required: [],
     randomByDefault: false,
     inheritsFromKafka: false,
   },

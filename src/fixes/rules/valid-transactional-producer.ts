@@ -1,12 +1,9 @@
-import { profileOf } from '../../clients/index.ts';
 import { constantOf } from '../../support/syntax/constants.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { isAbsentValue } from '../../support/syntax/node-kinds.ts';
-import { calledMethod, lastNameOf } from '../../support/syntax/static-name.ts';
+import { lastNameOf } from '../../support/syntax/static-name.ts';
 import { isParameter, resolved, variableOf } from '../../support/syntax/variables.ts';
 import { someNode } from '../../support/syntax/walk.ts';
-import { NEEDS_RETRIES, SAFE } from '../applicability.ts';
-import { definitionOf, type Code } from '../calls.ts';
 import type { Candidate, FixContext, Source } from '../candidate.ts';
 import { replaced } from '../editing/change.ts';
 import { appendedProperty, propertyNamed } from '../editing/properties.ts';
@@ -49,31 +46,6 @@ function mayServeNonTransactionalSends(source: Source, node: TSESTree.Node): boo
   return !id || isOptional(source, id.value) || someNode(source.ast, source.visitorKeys, relaxesAcks);
 }
 
-/** Whether the option at a path, such as `retry.retries`, is known to be absent or at least 1. */
-function isAbsentOrPositive(context: FixContext, value: Code, [key, ...rest]: string[]): boolean {
-  const { source, node } = definitionOf(context, value);
-  if (key === undefined) return Number(constantOf(source, node)) >= 1;
-  if (node.type !== T.ObjectExpression) return false;
-  if (node.properties.some((property) => property.type !== T.Property || property.computed)) return false;
-  const given = propertyNamed(node, key);
-  return !given || isAbsentOrPositive(context, { source, node: given.value }, rest);
-}
-
-/** Whether `new Kafka(…).producer(…)` is known to allow retries. It inherits those of the `Kafka` object. */
-function allowsRetries(context: FixContext, creation: TSESTree.Node): boolean {
-  const { sourceCode } = context;
-  const kafka = definitionOf(context, {
-    source: sourceCode,
-    node: calledMethod(creation)?.receiver ?? creation,
-  });
-  if (creation.type !== T.CallExpression || kafka.node.type !== T.NewExpression) return false;
-  const allOptions = [
-    ...kafka.node.arguments.map((node) => ({ source: kafka.source, node })),
-    ...creation.arguments.map((node) => ({ source: sourceCode, node })),
-  ];
-  return allOptions.every((options) => isAbsentOrPositive(context, options, ['retry', 'retries']));
-}
-
 /** Sets a producer option to the value that the client requires for transactions. */
 export function requiredSetting(context: FixContext): Candidate<MessageIds>[] {
   const { finding, sourceCode, target } = context;
@@ -89,19 +61,14 @@ export function requiredSetting(context: FixContext): Candidate<MessageIds>[] {
     return [{ change, messageId: 'setAll', data: { settings } }];
   }
 
-  // If several properties are missing, `setting` has all of them except the last value, which is `value`:
-  // `idempotent: true, maxInFlightRequests` and `1`.
   const setting = quoted?.['setting'];
   const value = quoted?.['value'];
   if (detail !== 'setting' || setting === undefined || value === undefined) return [];
-  const needsRetries =
-    profileOf(finding.client).transactional.idempotenceNeedsRetries && setting.includes('idempotent');
-  const applicability = needsRetries && !allowsRetries(context, finding.call) ? NEEDS_RETRIES : SAFE;
   const candidate = (change: Candidate<MessageIds>['change']): Candidate<MessageIds>[] => [
-    { change, messageId: 'setRequired', data: { setting, value }, applicability },
+    { change, messageId: 'setRequired', data: { setting, value } },
   ];
   if (node.type === T.Property && !node.shorthand) return candidate([replaced(node.value.range, value)]);
   // A nested setting, written `a.b`, belongs in an inner object, which this fix does not write.
   if (node.type !== T.ObjectExpression || setting.includes('.')) return [];
-  return candidate(appendedProperty(sourceCode, node, ...`${setting}: ${value}`.split(', ')));
+  return candidate(appendedProperty(sourceCode, node, `${setting}: ${value}`));
 }

@@ -30,6 +30,9 @@ export async function publish(messages) {
 }
 `;
 
+/** Adds a mistake that only `strict` reports. */
+const withoutId = (code: string): string => code.replace("transactionalId: 'orders', ", '');
+
 const fixable = async (): Promise<string> =>
   withSecondAbort(await readFile(path.join(setups, 'esm/src/publish.js'), 'utf8'));
 const good = (setup: string): Promise<string> => readFile(path.join(setups, setup, 'src/publish.js'), 'utf8');
@@ -200,7 +203,7 @@ describe('husky with lint-staged', () => {
       await write('eslint.config.js', (await read('eslint.config.js')).replace(/\];\n$/, settings));
       await write('src/old.ts', await fixable());
       await write('src/wrapped.ts', (await fixable()).replace("'kafkajs'", "'@acme/kafka'"));
-      await write('src/unsafe.js', (await read('src/publish.js')).replace(', idempotent: true', ''));
+      await write('src/unsafe.js', withoutId(await read('src/publish.js')));
 
       const refused = await run(`${BIN}kafka-transactions check --suppress-all`, folder);
       expect(refused.status).toBe(2);
@@ -267,10 +270,7 @@ it('has a hook for pre-commit with each preset', async () => {
   const { folder, remove } = await installed('setups/esm');
   onTestFinished(remove);
   await writeFile(path.join(folder, 'src/bad.ts'), BAD);
-  await writeFile(
-    path.join(folder, 'src/unsafe.js'),
-    (await good('pre-commit')).replace(', idempotent: true', ''),
-  );
+  await writeFile(path.join(folder, 'src/unsafe.js'), withoutId(await good('pre-commit')));
   await succeeds('git init -q', folder);
   const manifest = await readFile(path.join(root, '.pre-commit-hooks.yaml'), 'utf8');
   const statuses: Record<string, number[]> = {};
@@ -464,7 +464,7 @@ describe.runIf(IS_EXHAUSTIVE).each(['pre-commit', 'pre-commit<4'])('the newest %
       );
       const from = command === 'run' ? '--config both.yaml' : repository;
       const good = await readFile(path.join(folder, 'src/publish.js'), 'utf8');
-      await writeFile(path.join(folder, 'src/unsafe.js'), good.replace(', idempotent: true', ''));
+      await writeFile(path.join(folder, 'src/unsafe.js'), withoutId(good));
       const { stdout } = await run(`pre-commit ${command} ${from} --files src/unsafe.js`, folder, env);
 
       expect(stdout).toMatch(/^Kafka transactions\.+Passed$/m);

@@ -77,9 +77,10 @@ describe('without a fault, an offer changes no call', () => {
     sending("producer.send({ topic: 't', messages: m })"),
   );
 
-  const factory = (id: string): string => `
-    export const open = (id) => kafka.producer({ transactionalId: ${id} });
-    ${exportedRun("const tx = await open('a').transaction(); await tx.commit();")}`;
+  const PLATFORMATIC = "import { Producer } from '@platformatic/kafka';";
+  const factory = (id: string): string => `${PLATFORMATIC}
+    export const open = (id) => new Producer({ transactionalId: ${id}, producerId: -1n, producerEpoch: -1 });
+    ${exportedRun("const tx = await open('a').beginTransaction(); await tx.commit();")}`;
   itWithholds(
     'a factory that may make plain producers keeps its settings',
     'valid-transactional-producer',
@@ -87,17 +88,16 @@ describe('without a fault, an offer changes no call', () => {
     factory("'orders'"),
   );
 
-  const limited = (comment: string): string => `
-    const own = kafka.producer({
-      transactionalId: 't',
-      idempotent: true,
-      maxInFlightRequests: 5, ${comment}
+  const limited = (comment: string): string => `${PLATFORMATIC}
+    const own = new Producer({
+      transactionalId: 't', producerId: -1n, producerEpoch: -1,
+      idempotent: false, ${comment}
     });
-    ${exportedRun('const tx = await own.transaction(); await tx.commit();')}`;
+    ${exportedRun('const tx = await own.beginTransaction(); await tx.commit();')}`;
   itWithholds(
     'a value with a comment is not replaced',
     'valid-transactional-producer',
-    limited('// five keep the pipeline full'),
+    limited('// off, because it is faster'),
     limited(''),
   );
 });

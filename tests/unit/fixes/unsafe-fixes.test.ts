@@ -11,26 +11,25 @@ const fixedByESLint = (code: string, settings: object): string =>
   new Linter().verifyAndFix(code, [plugin.configs.strict, { settings: { 'kafka-transactions': settings } }])
     .output;
 
-const UNORDERED = `import { Kafka } from 'kafkajs';
-export async function publish(record) {
-  const producer = new Kafka({}).producer({ transactionalId: 'orders', idempotent: true });
-  await producer.connect();
+const NOT_IDEMPOTENT = `import { Producer } from '@platformatic/kafka';
+export async function publish(messages) {
+  const producer = new Producer({ transactionalId: 'orders', producerId: -1n, producerEpoch: -1 });
   try {
-    const transaction = await producer.transaction();
-    await transaction.send(record);
+    const transaction = await producer.beginTransaction();
+    await transaction.send({ messages });
     await transaction.commit();
   } finally {
-    await producer.disconnect();
+    await producer.close();
   }
 }
 `;
 
-const ORDERED = UNORDERED.replace('idempotent: true', '$&, maxInFlightRequests: 1');
+const IDEMPOTENT = NOT_IDEMPOTENT.replace('producerEpoch: -1', '$&, idempotent: true');
 
 it('gives eslint --fix an unsafe fix only with the setting', () => {
-  expect(fixedByESLint(UNORDERED, {})).toBe(UNORDERED);
-  expect(fixedByESLint(UNORDERED, { unsafeFixes: false })).toBe(UNORDERED);
-  expect(fixedByESLint(UNORDERED, SETTINGS)).toBe(ORDERED);
+  expect(fixedByESLint(NOT_IDEMPOTENT, {})).toBe(NOT_IDEMPOTENT);
+  expect(fixedByESLint(NOT_IDEMPOTENT, { unsafeFixes: false })).toBe(NOT_IDEMPOTENT);
+  expect(fixedByESLint(NOT_IDEMPOTENT, SETTINGS)).toBe(IDEMPOTENT);
 });
 
 it("fixes more functions than ESLint's limit of ten passes", () => {
@@ -61,7 +60,7 @@ it('leaves an editor fix as a suggestion', () => {
 });
 
 it('has the effect of --unsafe-fixes in check, which still labels the fix and notes it', async () => {
-  const folder = project({ 'package.json': '{ "private": true }', 'publish.js': UNORDERED });
+  const folder = project({ 'package.json': '{ "private": true }', 'publish.js': NOT_IDEMPOTENT });
   const settings = ['--settings', JSON.stringify(SETTINGS)];
 
   const { reports } = await checked(folder, ...settings);
@@ -71,5 +70,5 @@ it('has the effect of --unsafe-fixes in check, which still labels the fix and no
     [undefined, 'complete'],
   ]);
   expect(notes.map(({ kind }) => kind)).toEqual(['unsafe-fix']);
-  expect(read(folder, 'publish.js')).toBe(ORDERED);
+  expect(read(folder, 'publish.js')).toBe(IDEMPOTENT);
 });

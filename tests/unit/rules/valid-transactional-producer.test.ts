@@ -16,6 +16,13 @@ ruleTester.run('valid-transactional-producer', validTransactionalProducer, {
 export const begin = () => producer.transaction();
 `),
     },
+    ...['', 'idempotent: false', 'idempotent: true, maxInFlightRequests: 5'].map((settings) => ({
+      name: `is of kafkajs, and has only an id and { ${settings} }`,
+      code: kafkajs(`
+const own = new Kafka({}).producer({ transactionalId: 'orders', ${settings} });
+export const begin = () => own.transaction();
+`),
+    })),
     {
       name: 'has an id of the instance',
       code: confluent(`
@@ -264,34 +271,6 @@ export const begin = () => own.beginTransaction();
       ],
     },
     {
-      name: 'has more than one request in flight',
-      code: kafkajs(`
-const own = new Kafka({}).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 5 });
-export const begin = () => own.transaction();
-`),
-      errors: [
-        {
-          messageId: 'setting',
-          message:
-            'kafkajs documents `maxInFlightRequests: 1` as required for transactions. Set that in the producer options.',
-          line: 2,
-          column: 83,
-          endLine: 2,
-          endColumn: 105,
-          suggestions: [
-            {
-              messageId: 'setRequired',
-              desc: 'Set `maxInFlightRequests: 1`.',
-              output: kafkajs(`
-const own = new Kafka({}).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
-export const begin = () => own.transaction();
-`),
-            },
-          ],
-        },
-      ],
-    },
-    {
       name: 'has no id in the options of NestJS',
       code: nestjs(`
 import { Transport } from '@nestjs/microservices';
@@ -345,7 +324,7 @@ export function busOf() {
         {
           messageId: 'noId' as const,
           message:
-            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`. Use another producer for sends outside a transaction.',
+            'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts. Use another producer for sends outside a transaction.',
           line: 7,
           column: 15,
           endLine: 7,

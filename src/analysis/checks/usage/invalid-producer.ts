@@ -102,18 +102,16 @@ function reviewSettings(interpreter: Interpreter, creation: Creation): SettingsR
   const isAbsent = ids.every((id) => id === 'absent');
   const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
   const neededForReuse = unset.map(([key, value]) => `${key}: ${value}`);
-  const missing = required.filter(
-    (setting) => setting.whenAbsent === 'fault' && read(setting.path) === 'absent',
-  );
-  const wrong = required.flatMap((setting) => {
+  const faulty = required.flatMap((setting) => {
     const given = read(setting.path);
+    if (given === 'absent') return setting.whenAbsent === 'fault' ? { ...setting, written: at } : [];
     const isWrong =
       typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== setting.value;
     return isWrong ? { ...setting, written: given.written } : [];
   });
 
   // These are not reported until the producer has an id, so the report about the id lists them.
-  const furtherSettings = [...missing, ...wrong].map(spellSetting).concat(neededForReuse).join(', ');
+  const furtherSettings = faulty.map(spellSetting).concat(neededForReuse).join(', ');
   const misplaced = misplacedId(interpreter, creation, isAbsent, furtherSettings);
   if (misplaced) return { hasId: true, problems: [misplaced] };
   if (isAbsent) {
@@ -134,20 +132,12 @@ function reviewSettings(interpreter: Interpreter, creation: Creation): SettingsR
   if (neededForReuse.length > 0 && problems.length === 0) {
     problems.push({ detail: 'fenced-on-restart', at, quoted: { settings: neededForReuse.join(', ') } });
   }
-  for (const { path: key, value, written } of wrong) {
+  for (const { path: key, value, written } of faulty) {
     problems.push({
       detail: 'setting',
       at: written ?? at,
       quoted: { setting: key.join('.'), value: String(value) },
     });
-  }
-
-  const last = missing.at(-1);
-  if (last) {
-    // The message shows `setting: value`. To list several, all but the last value go into `setting`, such as
-    // `a: 1, b`.
-    const setting = [...missing.slice(0, -1).map(spellSetting), last.path.join('.')].join(', ');
-    problems.push({ detail: 'setting', at, quoted: { setting, value: String(last.value) } });
   }
   problems.push(...longTimeouts(interpreter, creation));
   return { hasId: ids.some((id) => typeof id === 'object'), problems };

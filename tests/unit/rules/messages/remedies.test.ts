@@ -9,7 +9,7 @@ import { project } from '../../../harness/temporary-project.ts';
 const messagesOf = (code: string): string[] => lint(code, 'app.js', 'all').map(({ message }) => message);
 
 describe('a shared producer without settings, which is aborted after its commit', () => {
-  it('is told of every setting, and to recover after every error', () => {
+  it('is told to set an id, and to recover after every error', () => {
     expect(
       messagesOf(`import { Kafka } from 'kafkajs';
 const kafka = new Kafka({ brokers: ['kafka:9092'] });
@@ -26,7 +26,7 @@ export async function announce(record) {
   }
 }`),
     ).toEqual([
-      'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts, and set `idempotent: true, maxInFlightRequests: 1`. Use another producer for sends outside a transaction.',
+      'This producer begins transactions but has no transactional id, so they cannot start. Give each instance its own id, which stays the same across restarts. Use another producer for sends outside a transaction.',
       "kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Catch the abort's own error, and still rethrow the commit's error. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
     ]);
   });
@@ -60,11 +60,11 @@ export async function announce(record) {
 it.each([
   {
     name: 'a misplaced id lists a setting with the wrong value',
-    code: `import { Kafka } from 'kafkajs';
-const producer = new Kafka({}).producer({ 'transactional.id': 'a', idempotent: true, maxInFlightRequests: 5 });
-export const begin = () => producer.transaction();`,
+    code: `import { Producer } from '@platformatic/kafka';
+const producer = new Producer({ 'transactional.id': 'a', idempotent: false, producerId: -1n, producerEpoch: -1 });
+export const begin = () => producer.beginTransaction();`,
     message:
-      'kafkajs does not read the transactional id from `transactional.id`. Name it `transactionalId`, and set `maxInFlightRequests: 1`.',
+      '@platformatic/kafka does not read the transactional id from `transactional.id`. Name it `transactionalId`, and set `idempotent: true`.',
   },
   {
     name: 'a missing id lists nothing if the other settings are there',

@@ -209,7 +209,7 @@ export class StubbornBatcher {
   }
 }
 
-// expect: valid-transactional-producer
+// Correct: kafkajs sends a transaction's requests to a broker one at a time, whatever this setting is.
 export class ThroughputBatcher {
   private readonly producer: Producer;
 

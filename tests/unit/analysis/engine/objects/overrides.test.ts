@@ -207,13 +207,21 @@ describe('records', () => {
 });
 
 describe('settings', () => {
-  it.each(['idempotent: false', 'transactionalId: undefined'])(
-    '`%s` is reported unless a spread follows it',
-    (setting) => {
-      expect(reported(withProducer(transaction(), setting))).toEqual(['valid-transactional-producer']);
-      expect(reported(withProducer(transaction(), `${setting}, ...given`))).toEqual([]);
-    },
-  );
+  it('`transactionalId: undefined` is reported unless a spread follows it', () => {
+    const setting = 'transactionalId: undefined';
+
+    expect(reported(withProducer(transaction(), setting))).toEqual(['valid-transactional-producer']);
+    expect(reported(withProducer(transaction(), `${setting}, ...given`))).toEqual([]);
+  });
+
+  it("Platformatic's `idempotent: false` is reported unless a spread follows it", () => {
+    const code = (more: string): string => `import { Producer } from '@platformatic/kafka';
+      export const begin = (given) =>
+        new Producer({ transactionalId: 't', producerId: -1n, producerEpoch: -1, idempotent: false, ${more} }).beginTransaction();`;
+
+    expect(reported(code(''))).toEqual(['valid-transactional-producer']);
+    expect(reported(code('...given'))).toEqual([]);
+  });
 
   it('a default of false does not hide a transaction', () => {
     const code = `export class Feed {

@@ -538,7 +538,7 @@ describe.each([
     ],
     [
       "a producer's settings",
-      `export const settings = ${SETTINGS.replace('true', 'false')};`,
+      `export const settings = { transactionalId: undefined };`,
       { 'kafka.js': `import { settings } from './long.js'; ${publisherWith('settings')}` },
       'kafka.js:3 valid-transactional-producer',
     ],
