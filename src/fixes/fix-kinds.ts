@@ -28,8 +28,7 @@ const NEW_ABORT =
 const NEW_BRANCH = 'Records can be lost or duplicated by the code that then runs, so review it.';
 const NEW_WAIT =
   'Records can be lost or duplicated by the code that then runs, or by changes during the wait.';
-const NEW_LOOP =
-  'Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.';
+const NEW_LOOP = 'If other code changes the list while the loop waits, records can be lost or duplicated.';
 
 export const FIX_KINDS = {
   // Retries

@@ -297,7 +297,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `forEach` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+              desc: 'Replace `forEach` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
               output: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
@@ -333,7 +333,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+              desc: 'Replace `map` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
               output: platformatic(`
 export async function publish(batches) {
   const transaction = await producer.beginTransaction();

@@ -41,7 +41,7 @@ const invalid = (name: string, body: string, suggested?: string) => ({
           : [
               {
                 messageId: 'inTurn',
-                desc: 'Await each send before the next. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+                desc: 'Await each send before the next. If other code changes the list while the loop waits, records can be lost or duplicated.',
                 output: kafkajs(publishing(suggested)),
               },
             ],

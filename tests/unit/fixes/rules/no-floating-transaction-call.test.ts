@@ -113,7 +113,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+              desc: 'Replace `map` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
             },
           ],
         },
@@ -142,7 +142,38 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+              desc: 'Replace `map` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'reads what may be a stream with `for await`',
+      diff: kafkajs(`
+ export async function publish(parser, file) {
+   const rows = parser.parseFile(file);
+   const transaction = await producer.transaction();
+   try {
+-    rows.forEach(async (value) => {
++    for await (const value of rows) {
+       await transaction.send({ topic: 'orders', messages: [{ value }] });
+-    });
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [
+            {
+              messageId: 'loop',
+              desc: 'Replace `forEach` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
             },
           ],
         },
@@ -172,7 +203,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `forEach` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+              desc: 'Replace `forEach` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
             },
           ],
         },
@@ -307,7 +338,7 @@ export function publish(messages) {
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+              desc: 'Replace `map` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
             },
           ],
         },
@@ -334,7 +365,7 @@ export function publish(messages) {
           suggestions: [
             {
               messageId: 'loop',
-              desc: 'Replace `map` with a `for...of` loop. Records can be lost or duplicated unless they are in an array that nothing changes meanwhile.',
+              desc: 'Replace `map` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
             },
           ],
         },
