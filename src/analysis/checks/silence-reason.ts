@@ -40,6 +40,8 @@ export type SilenceKind =
   | 'checkpoint'
   | 'rewind'
   | 'dead-letter'
+  | 'receipt'
+  | 'no-receipt'
   | 'no-retries'
   | 'clean-up-abort'
   | 'answered-refusal';

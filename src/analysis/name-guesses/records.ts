@@ -54,10 +54,6 @@ export const looksLikeFetching = (name: string): boolean =>
 export const looksLikeParsing = (name: string): boolean =>
   /^(?:parse(?!Int|Float)|decode|deseriali[sz]e|validate|assert|fromBuffer|fromBinary)/.test(name);
 
-/** `users.update(…)` and `sendMail(…)` change something. This can remove a report of a receipt. */
-export const looksLikeWriting = (name: string): boolean =>
-  /^(?:create|insert|update|upsert|save|delete|remove|send|upload)$/.test(wordsIn(name)[0] ?? '');
-
 /** `job.save()` may change `job.state`, but not `job.id` or `job.data`. This can add a report of a replay. */
 export const looksLikeFixedField = (name: string): boolean =>
   /^(?:id|key|topic|header|data|payload|body|message|record|event|request|param|batch)s?$/.test(

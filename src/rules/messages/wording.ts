@@ -10,7 +10,7 @@ import { lastNameOf } from '../../support/syntax/static-name.ts';
 import { categoryOf, rowOf, type Category, type RowId } from '../../taxonomy/index.ts';
 import { errorNameAmong, RESUMABLE_TESTS } from './error-spelling.ts';
 import { coversCommitInDoubt, recoveryAdvice, recoveryAfterAbort, withRecovery } from './recovery-advice.ts';
-import { advice, type Advice } from './remedies.ts';
+import type { Advice } from './remedies.ts';
 
 /** These only lead to an operation, as in `send.call(producer)`, and are not its name. */
 const INDIRECT_CALLS: readonly string[] = ['call', 'apply', 'then', 'catch', 'map', 'forEach', 'on'];
@@ -132,12 +132,6 @@ export const passFailureOn = (finding: Finding, rethrow?: string): string =>
   finding.isLastHandler
     ? 'end the whole run without marking its records as sent'
     : passErrorOn(finding, rethrow);
-
-/** What to do in a handler that has dealt with the producer, and lets its failure pass for a commit. */
-export const rethrowAdvice = (finding: Finding): Advice =>
-  finding.isInConsumer
-    ? recoveryAdvice(finding)
-    : advice`At the end of the handler, ${passFailureOn(finding)}.`;
 
 /** What to do with a transaction that accepts only an abort. */
 export const abortAdvice = (finding: Finding): Advice =>

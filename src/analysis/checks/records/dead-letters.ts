@@ -5,7 +5,9 @@
 import type { ErrorOrigin } from '../../domain/errors.ts';
 import { isWithin, type Site } from '../../domain/sites.ts';
 import { newMark, type State } from '../../domain/state.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
 import type { ClientCall, Observer, OperationEvent } from '../../kafka/events.ts';
+import { effectOf } from './effects.ts';
 
 /** The path has aborted a transaction together with its dead letter, and has not rewound since. */
 export const DISCARDED = newMark();
@@ -17,14 +19,22 @@ export interface AbortedOrigin {
 }
 
 export class DeadLetters {
-  /** For each handler, its send outside the failed transaction. */
-  readonly #sends = new Map<Site | undefined, Site>();
+  /** For each handler, the sends that follow it outside the failed transaction, by their exact keys. */
+  readonly #sends = new Map<Site | undefined, Map<string, Site>>();
+  /** The exact keys of the sends that follow no error. An audit event after each record is no dead letter. */
+  readonly #usualSends = new Set<string>();
   /**
    * For each begin, the error origin whose handler has sent a dead letter in that same transaction. It is
    * kept here because the send removes an error of the application's own from the state.
    */
   readonly #inFailedTransaction = new Map<Site | undefined, ErrorOrigin>();
   #discarded: AbortedOrigin | undefined;
+
+  private readonly interpreter: Interpreter;
+
+  constructor(interpreter: Interpreter) {
+    this.interpreter = interpreter;
+  }
 
   readonly observer: Observer = {
     called: (call) => {
@@ -35,10 +45,13 @@ export class DeadLetters {
     },
   };
 
-  #noteCall({ method, producer, invocation: { state, site } }: ClientCall): void {
+  #noteCall({ method, producer, invocation: { state, site, args } }: ClientCall): void {
     if (method.operation !== 'send' && method.role !== 'outside-send') {
       return;
     }
+    const { exactKey } = effectOf(this.interpreter, state, site, args);
+    if (state.isOnSuccessPath) this.#usualSends.add(exactKey);
+
     // With `join`, the send is a part of whichever transaction is open on its producer.
     const openBegin = method.membership === 'join' ? state.sessionOf(producer)?.begin : undefined;
     for (const { loop, abort, origins } of state.errors) {
@@ -48,7 +61,7 @@ export class DeadLetters {
         if (openBegin && openBegin === origin.begin && !abort) {
           this.#inFailedTransaction.set(openBegin, origin);
         } else {
-          this.#sends.set(origin.handler, site);
+          this.#sends.getOrInsert(origin.handler, new Map()).set(exactKey, site);
         }
       }
     }
@@ -73,6 +86,6 @@ export class DeadLetters {
   }
 
   sentAfter({ handler }: ErrorOrigin): Site | undefined {
-    return this.#sends.get(handler);
+    return [...(this.#sends.get(handler) ?? [])].findLast(([key]) => !this.#usualSends.has(key))?.[1];
   }
 }

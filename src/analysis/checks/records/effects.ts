@@ -18,7 +18,7 @@ import { pathOfTerm } from '../../engine/calls/calls.ts';
 import { writtenPath } from '../../engine/calls/logger-calls.ts';
 import { literalsOf } from '../../engine/errors/reactions.ts';
 import { stackOf, type Frame, type Interpreter, type Invocation } from '../../engine/interpreter.ts';
-import { instructionsOf, isOnlyAwaited } from '../../ir/uses.ts';
+import { instructionsOf, isCallersOutcome, isOnlyAwaited, isOnlyShared, isUnused } from '../../ir/uses.ts';
 import { looksLikeAlert } from '../../name-guesses/alerts.ts';
 import { loggingNamedBy, looksLikeOnlyLogging } from '../../name-guesses/logging.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
@@ -32,6 +32,8 @@ export interface Effect {
   readonly key: string;
   /** Equal only if the unknown values are the same too. */
   readonly exactKey: string;
+  /** It is the end of an entry point. A failure need not reach each of those. */
+  readonly isExit?: boolean;
 }
 
 /** @param subject - Names the effect, if its site does not. */
@@ -57,13 +59,23 @@ export const pathOfCall = (callee: Value, call: Invocation): readonly string[] =
 const addressIn = (value: Value | undefined): string | undefined =>
   value && (fieldNameOf(value) ?? libraryNameOf(value) ?? constantTextOf(value)?.match(/^https?:\S+/)?.[0]);
 
-/** Whether a call of unknown code logs, counts, waits, asks or alerts. */
-export function onlyObserves(callee: Value, call: Invocation): boolean {
+/** Whether a call of unknown code logs, counts, waits or asks. */
+export function onlyLogsOrWaits(callee: Value, call: Invocation): boolean {
   const path = pathOfCall(callee, call);
   const isLikeLogLine = true; // go by the name alone, whatever the arguments are
   const mayWrite = call.code?.isAwaited === true && !looksLikeOnlyLogging(path);
   const logs = loggingNamedBy(path, isLikeLogLine) !== undefined && !mayWrite;
-  return logs || looksLikeWaitOrQuery(path) || looksLikeAlert(path, addressIn(call.args[0]));
+  return logs || looksLikeWaitOrQuery(path);
+}
+
+/** Whether a call of unknown code does no more than that, or than alert people. */
+export const onlyObserves = (callee: Value, call: Invocation): boolean =>
+  onlyLogsOrWaits(callee, call) || looksLikeAlert(pathOfCall(callee, call), addressIn(call.args[0]));
+
+/** Whether nothing reads a call's result, unlike in `const details = await load(order)`. */
+export function isMadeForEffect({ code, frame }: Invocation): boolean {
+  if (!code || !frame || code.isDiscarded) return true;
+  return isUnused(code, frame.closure.fn) || isCallersOutcome(code, frame.closure.fn);
 }
 
 /** Whether a written value is a count, a time, a client, or the promise of a queue. */
@@ -77,13 +89,15 @@ export function isBookkeeping(value: Value): boolean {
 }
 
 /**
- * Whether nothing reads the result of the model that is running: `await
- * Promise.allSettled(rows.map(publish));`
+ * Whether nothing reads the result of the model that is running:
+ *
+ *   await Promise.allSettled(rows.map(publish));
+ *   queue = Promise.allSettled([result]);
  */
 export function isDiscardedByUser(frame: Frame | undefined): boolean {
   const { site, parent } = stackOf(frame).findLast(({ site: { at } }) => !isModelCode(at)) ?? {};
   if (!parent) return false;
   const { fn } = parent.closure;
   const call = instructionsOf([fn], 'call').find(({ at }) => at === site?.at);
-  return call !== undefined && isOnlyAwaited(call, fn);
+  return call !== undefined && (isOnlyAwaited(call, fn) || isOnlyShared(call, fn));
 }

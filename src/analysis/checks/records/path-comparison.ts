@@ -9,9 +9,9 @@
  * effects.ts says what is compared.
  */
 import type { ErrorOrigin } from '../../domain/errors.ts';
-import type { Site } from '../../domain/sites.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
 import type { Receipt } from './receipts.ts';
-import type { FailureEffect, RecordedEffects } from './recorded-effects.ts';
+import { beginOf, type FailureEffect, type RecordedEffects } from './recorded-effects.ts';
 
 /** Its answers are final once all entry points have run. */
 export class PathComparison {
@@ -23,7 +23,7 @@ export class PathComparison {
 
   /** Whether no path without an error has an effect. Any difference in a receipt's arguments counts. */
   #isOwn(origin: ErrorOrigin, effect: FailureEffect): boolean {
-    const { site, key, exactKey, isIncidental, isInNextIteration } = effect;
+    const { site, key, exactKey, isIncidental, isInNextIteration, getsRecords } = effect;
     if (isIncidental) return false;
     if (isInNextIteration) return !this.effects.isUsual(site);
 
@@ -31,9 +31,10 @@ export class PathComparison {
     if (afterCommit.has(exactKey)) return false;
     const alike = [...afterCommit.values()].filter((other) => other.key === key);
     if (alike.length > 0) return alike.some(({ receipt }) => receipt);
-    // The code that creates a producer runs before the first transaction too.
+    // The code that creates a producer runs before the first transaction too. `if (!isSent) requeue(row)`
+    // only seems to run without an error, after pruning has joined two paths.
     const followsCommit = [...afterCommit.values()].some((other) => other.site === site);
-    return followsCommit || !this.effects.isUsual(site);
+    return followsCommit || getsRecords === true || !this.effects.isUsual(site);
   }
 
   /** The effects that only the failure of an origin leads to. */
@@ -55,14 +56,19 @@ export class PathComparison {
    * The variants of an origin whose failure is ignored.
    *
    * @param isForProducer - Whether the flags that the failure sets only ask for a new producer.
+   * @param receipt - The receipt that follows the failure, if that is known.
    */
-  ignoredVariantsOf(origin: ErrorOrigin, isForProducer: boolean): bigint {
+  ignoredVariantsOf(origin: ErrorOrigin, isForProducer: boolean, receipt?: Receipt): bigint {
     const reached = this.effects.afterFailureOf(origin);
     const variantsWhere = (test: (effect: FailureEffect) => boolean): bigint =>
       reached.reduce((all, { effect, mask }) => (test(effect) ? all | mask : all), 0n);
 
+    // A rethrow does not take back what `finally { await markSent(row); }` has written. But whoever gets the
+    // error may still have the source of `finally { await unlink(upload); }`.
+    const isFinal = receipt?.kind === 'acknowledgement' || receipt?.kind === 'position';
     const heeded = variantsWhere(
-      (effect) => this.#isOwn(origin, effect) && !(effect.isFlag && isForProducer),
+      (effect) =>
+        this.#isOwn(origin, effect) && !(effect.isFlag && isForProducer) && !(effect.isExit && isFinal),
     );
     let ignored = origin.mask & ~heeded;
     for (const { site, key, isExit } of this.effects.afterCommitOf(origin).values()) {
@@ -75,15 +81,42 @@ export class PathComparison {
     return ignored;
   }
 
-  /** The receipt after a commit that a call or an exit after the failure repeats. */
-  receiptAt(origin: ErrorOrigin, site: Site | undefined): Receipt | undefined {
+  /** Whether the entry point does something with the source of the records, besides its receipts. */
+  #hasOtherWorkOnSource(origin: ErrorOrigin): boolean {
+    const afterCommit = [...this.effects.afterCommitOf(origin).values()];
+    const isReceipt = (work: Site): boolean =>
+      afterCommit.some(({ receipt }) => receipt?.site && isWithin(work, receipt.site));
+    return !this.effects.otherWork.onSourcesOf(beginOf(origin)).every(isReceipt);
+  }
+
+  /** Whether a receipt is for the records, and not for the other work of the entry point. */
+  #isForRecords(origin: ErrorOrigin, { kind, isForRecords }: Receipt): boolean {
+    if (kind === 'response' || kind === 'job' || kind === 'callback') {
+      return !this.effects.otherWork.existsBeside(beginOf(origin));
+    }
+    return isForRecords === true || !this.#hasOtherWorkOnSource(origin);
+  }
+
+  /** The receipts that follow the commit of the failed transaction. */
+  receiptsOf(origin: ErrorOrigin): Receipt[] {
+    return [...this.effects.afterCommitOf(origin).values()]
+      .flatMap(({ receipt }) => receipt ?? [])
+      .filter((receipt) => this.#isForRecords(origin, receipt));
+  }
+
+  /** The receipts after a commit that a call or an exit after the failure repeats, with their sites there. */
+  repeatedReceiptsOf(origin: ErrorOrigin): Receipt[] {
     const afterCommit = this.effects.afterCommitOf(origin);
-    // A response or the end of a job may be for the entry point's other work, and not for the records.
-    const hasOtherWork = this.effects.hasOtherWork(origin);
-    return this.effects
-      .afterFailureOf(origin)
-      .filter(({ effect }) => effect.site === site)
-      .map(({ effect }) => afterCommit.get(effect.exactKey)?.receipt)
-      .find((receipt) => receipt && (receipt.kind === 'call' || !hasOtherWork));
+    return this.effects.afterFailureOf(origin).flatMap(({ effect: { exactKey, site } }) => {
+      const receipt = afterCommit.get(exactKey)?.receipt;
+      return receipt && this.#isForRecords(origin, receipt) ? { ...receipt, site } : [];
+    });
+  }
+
+  /** Whether a loop exists to publish its elements: the records forward them, or nothing else gets them. */
+  isPurposeOfLoop(origin: ErrorOrigin): boolean {
+    return (
+      this.effects.sources.forwardedBy(beginOf(origin)).length > 0 || !this.#hasOtherWorkOnSource(origin)
+    );
   }
 }

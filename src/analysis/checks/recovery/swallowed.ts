@@ -261,7 +261,11 @@ export const swallowed: Check = (context) => {
     // A loop over ticks or attempts may read the failed records again.
     const movesOn = hasReturned ? !error.loop : hasLeftRecordsBehind(interpreter, error, origin);
     if (!error.table || !movesOn || scheduledHandlers.has(origin.handler?.at)) return false;
+    // Nobody may depend on the records, as with an audit event after a route's own work.
+    const isConfirmed = records.comparison.repeatedReceiptsOf(origin).length > 0;
+    const isSkipped = !hasReturned && records.comparison.isPurposeOfLoop(origin);
     return (
+      (isConfirmed || isSkipped) &&
       fates.fateAcrossPaths(error, origin).fate === 'checked' &&
       overlap(records.ignoredVariantsOf(error, origin), unknownVariants(error.table))
     );
@@ -299,6 +303,7 @@ export const swallowed: Check = (context) => {
           kind: 'swallowed',
           detail: 'ignored',
           site: origin.handler,
+          receipt: records.comparison.repeatedReceiptsOf(origin)[0],
           dropsInLoop: error.loop !== undefined,
         });
       }

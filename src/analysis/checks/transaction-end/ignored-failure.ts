@@ -16,11 +16,11 @@ import { DoubtReason } from '../../domain/doubts.ts';
 import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
 import { encloses, isWithin, type Site } from '../../domain/sites.ts';
 import type { State } from '../../domain/state.ts';
-import type { Exit, Interpreter } from '../../engine/interpreter.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
 import { instructionsOf, isUnused } from '../../ir/uses.ts';
 import { certainOrigins, reportError, type Check } from '../check.ts';
 import { soleError } from '../queries/sole-error.ts';
-import { receiptOfExit } from '../records/receipts.ts';
+import { silenceReasonAt } from '../silence-reason.ts';
 
 /** A call or an exit after a failure. It may turn out to be a receipt. */
 interface Suspect {
@@ -32,7 +32,7 @@ interface Suspect {
   readonly isDiscarded: boolean;
 }
 
-const OPERATIONS_WITH_RECORDS = ['send', 'sendOffsets', 'commit'];
+const OPERATIONS_WITH_RECORDS = ['begin', 'send', 'sendOffsets', 'commit'];
 
 /** Whether the program gets to a site without waiting for a handler, as after `void publish(event)`. */
 function isLeftRunning(
@@ -59,7 +59,7 @@ export const ignoredFailure: Check = (context) => {
   function noteSuspects(state: State, site: Site | undefined): void {
     const error = soleError(state);
     if (!error?.table || !OPERATIONS_WITH_RECORDS.includes(error.table.operation)) return;
-    if (!has(error, Status.Caught) || has(error, Status.Restarted) || fates.isStopping(state)) return;
+    if (has(error, Status.Restarted) || fates.isStopping(state)) return;
     // A call in the next iteration is for other records.
     if (site && error.loop && isWithin(site, error.loop)) return;
 
@@ -74,32 +74,42 @@ export const ignoredFailure: Check = (context) => {
     }
   }
 
+  function judge({ error, origin, site, isDiscarded }: Suspect): void {
+    const receipt = records.comparison.repeatedReceiptsOf(origin).find((other) => other.site === site);
+    // Each path has an end, so `explain` learns there that no receipt was found.
+    if (!receipt && site) return;
+    // Other checks report a transaction that stays open on a producer that is kept.
+    if (!isDiscarded && !fates.isReplacedLater(error, origin)) return;
+
+    const mask = records.ignoredVariantsOf(error, origin, receipt);
+    const handler = origin.handler ?? origin.site;
+    reportError(
+      context,
+      { ...origin, mask },
+      {
+        kind: 'ignored-failure',
+        detail: 'confirmed',
+        site: handler,
+        related: site,
+        receipt,
+        unless() {
+          if (receipt) return mask === 0n && silenceReasonAt(site ?? handler, 'receipt');
+          const hasOtherReceipt = records.comparison.repeatedReceiptsOf(origin).length > 0;
+          return mask === 0n || hasOtherReceipt || silenceReasonAt(handler, 'no-receipt');
+        },
+      },
+    );
+  }
+
   return {
     calledUnknown(_callee, { state, site }) {
       noteSuspects(state, site);
     },
-    exit(exit: Exit) {
-      if (receiptOfExit(interpreter, exit)) noteSuspects(exit.state, undefined);
+    exit({ kind, state }) {
+      if (kind === 'return') noteSuspects(state, undefined);
     },
     finish() {
-      for (const { error, origin, site, isDiscarded } of suspects) {
-        const receipt = records.comparison.receiptAt(origin, site);
-        // Other checks report a transaction that stays open on a producer that is kept.
-        if (!receipt || !(isDiscarded || fates.isReplacedLater(error, origin))) continue;
-        const mask = records.ignoredVariantsOf(error, origin);
-        if (mask === 0n) continue;
-        reportError(
-          context,
-          { ...origin, mask },
-          {
-            kind: 'ignored-failure',
-            detail: receipt.kind,
-            site: origin.handler ?? origin.site,
-            related: site,
-            quoted: { receipt: receipt.name ?? '' },
-          },
-        );
-      }
+      for (const suspect of suspects) judge(suspect);
     },
   };
 };

@@ -109,6 +109,15 @@ export function bodyOf(values: Values, { client, invocation: { state, args, rest
   );
 }
 
+const ADDRESS_AND_KEY: ReadonlySet<string> = new Set([...ADDRESS_FIELDS, 'key']);
+
+/** The values of a send, without their keys. */
+export function recordValuesOf(values: Values, { client, invocation }: ClientCall): Value {
+  const { state, args, rest } = invocation;
+  const record = rest ?? args[profileOf(client).recordArguments?.[1] ?? 0] ?? values.undefined;
+  return contentOf(values, state, record, CONTENT_DEPTH, ADDRESS_AND_KEY);
+}
+
 /** The constant strings in the arguments of a send, including its headers, apart from numerals. */
 export const stringsSentBy = ({ interpreter, state, invocation }: OperationEvent): string[] =>
   invocation.args

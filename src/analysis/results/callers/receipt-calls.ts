@@ -7,7 +7,7 @@ import { encloses } from '../../domain/sites.ts';
 import type { Call, IrFunction, Operand, Register } from '../../ir/instructions.ts';
 import { assignedRegisterOf, operandsOf } from '../../ir/liveness.ts';
 import { allInstructionsOf, calleeNameOf, isCalledForEffect } from '../../ir/uses.ts';
-import { looksLikeAlert, looksLikeOtherDelivery } from '../../name-guesses/alerts.ts';
+import { looksLikeAlert } from '../../name-guesses/alerts.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
 import { looksLikeCompletion, looksLikeResponse } from '../../name-guesses/responses.ts';
 import { callsAfter, callsIn, isLogging, type CallUse } from './uses.ts';
@@ -83,7 +83,6 @@ export function mayPrecedeReceipt(use: CallUse): boolean {
     if (!later.isDiscarded && !later.isAwaited) return false; // `return toResult(row)`
 
     const { args = [], receiver = [] } = sourcesOfCalls(fn).get(later) ?? {};
-    const getsSource = [...args, ...receiver].some((source) => published.includes(source));
-    return getsSource && !looksLikeOtherDelivery(later.path);
+    return [...args, ...receiver].some((source) => published.includes(source));
   });
 }

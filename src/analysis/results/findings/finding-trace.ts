@@ -164,7 +164,11 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
     ];
   }
   if (kind === 'ignored-failure') {
-    return [...withOmission(failure, report, action), [related, 'this runs as it does after a commit']];
+    const receipt =
+      detail === 'passed'
+        ? 'this saves the position of a later record'
+        : 'this runs as it does after a commit';
+    return [...withOmission(failure, report, action), [related, receipt]];
   }
   if (detail === 'late-exit') {
     return [

@@ -8,8 +8,10 @@ import {
   rejectionHandlerOf,
 } from '../../../support/syntax/promise-chain.ts';
 import type { CheckReport } from '../../checks/check.ts';
+import { divergence, userSite } from '../../checks/queries/report-sites.ts';
 import { encloses, entrySiteOf, type Site } from '../../domain/sites.ts';
 import type { Location } from '../../ir/instructions.ts';
+import type { ReceiptOfFinding } from '../../result.ts';
 import type { Run } from '../runs/run-checks.ts';
 
 type Nodes = ReadonlyMap<Location, TSESTree.Node>;
@@ -52,6 +54,16 @@ export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
 export function isInRoute(handler: Site, { repeated }: Run): boolean {
   const entry = entrySiteOf(handler);
   return repeated.has(entry) && encloses(entry.at, handler.at);
+}
+
+/** The receipt of a report, and whether the handler can skip it by itself. */
+export function receiptOf({ receipt, origin }: CheckReport): ReceiptOfFinding | undefined {
+  const handler = origin?.handler;
+  if (!receipt || !handler) return undefined;
+  // The code that leads to the handler, in the function that goes on to the receipt.
+  const step = receipt.site ? divergence(receipt.site, handler) : handler.chain[0];
+  const isInCaller = !step || !encloses(step.at, userSite(handler).at);
+  return { kind: receipt.kind, name: receipt.name ?? '', isInCaller };
 }
 
 /**

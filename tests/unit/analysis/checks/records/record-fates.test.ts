@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { rulesIn } from '../../../../harness/lint.ts';
 import { TestProject } from '../../../../harness/linted-project.ts';
-import { messageTextsFrom, reportCount } from '../../../../harness/reports.ts';
+import { fixesAndSuggestionsOf, messageTextsFrom, reportCount } from '../../../../harness/reports.ts';
 import { ABORT, KAFKAJS } from '../../../../harness/twins.ts';
 
 const RULE = 'require-rewind-after-abort';
@@ -171,4 +171,27 @@ await consumer.run({ autoCommit: false, eachBatchAutoResolve: false, async eachB
 
     expect(rulesIn(batch('await heartbeat();', handler, `${COMMIT} ${RESOLVE}`))).toEqual(rules);
   });
+});
+
+it.each([
+  ["await alerts.critical('relay failed', { rowId: row.id, error });", 0],
+  ['await store.saveForRetry(row, error);', 1],
+])('after `%s`, offers %d aborts that let a relay go on', (handler, count) => {
+  const code = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+    import { alerts } from 'acme';
+    const producer = new KafkaJS.Kafka().producer({ kafkaJS: { transactionalId: 't' } });
+    await producer.connect();
+    async function publish(row) {
+      const tx = await producer.transaction();
+      await tx.send({ topic: 'changes', messages: [{ value: JSON.stringify(row) }] });
+      await tx.commit();
+    }
+    export async function relay(store) {
+      for (const row of await store.rowsAfterCursor()) {
+        try { await publish(row); await store.saveCursor(row.id); } catch (error) { ${handler} }
+      }
+    }`;
+
+  expect(rulesIn(code)).toContain('require-transaction-end');
+  expect(fixesAndSuggestionsOf(code)).toHaveLength(count);
 });

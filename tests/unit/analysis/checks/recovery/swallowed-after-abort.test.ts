@@ -24,7 +24,7 @@ const IMPORT = 'for (const row of await db.rows()) await publish(row);';
 it('reports an import that goes on to the next row, and offers no fix', () => {
   expect(messageTextsOf(program(IMPORT))).toEqual([
     expect.stringContaining(
-      'so the program goes on as if the records were committed. At the end of the handler, ',
+      'so the program goes on as if the records were committed. After a failure, stop the loop and report an error, or store the failed records for a retry.',
     ),
   ]);
   expect(fixesAndSuggestionsOf(program(IMPORT))).toEqual([]);
@@ -43,6 +43,8 @@ it.each(['throw error;', 'await db.saveForRetry(row);'])('accepts a handler that
 it.each([
   'for (const row of await db.rows()) if (await publish(row)) await db.markSent(row);',
   "for (const row of await db.rows()) await db.mark(row, (await publish(row)) ? 'sent' : 'failed');",
+  'for (const row of await db.rows()) { await db.resize(row); await publish({ text: `resized ${row.id}` }); }',
+  "import express from 'express'; express().put('/', async (req, res) => { await db.update(req.body); await publish(req.body); res.sendStatus(204); });",
   'for await (const tick of db.ticks()) await publish(await db.snapshot());',
   'setInterval(async () => { await publish(await db.snapshot()); }, 60_000);',
 ])('accepts `%s`', (caller) => {

@@ -49,6 +49,13 @@ describe('a relay', () => {
     'await db.outbox.update({ where: { id: row.id }, data: { sentAt: new Date() } });',
     'await row.destroy();',
     "await db.set('cursor', row.id);",
+    'const count = await db.markSent(row); console.info(count);',
+    "await db('events').where({ id: row.id }).update({ sent: true });",
+    'await db.update(db.events).set({ publishedAt: new Date() }).where(db.eq(db.events.id, row.id));',
+    'await db.sql`UPDATE events SET sent = true WHERE id = ${row.id}`;',
+    'row.sentAt = new Date(); await row.save();',
+    'await db.send(new db.DeleteMessageCommand({ ReceiptHandle: row.handle }));',
+    "await db.markSent(row); await publish({ text: 'audit' });",
   ])('gives a receipt with `%s`', (receipt) => {
     expect(rulesIn(relay(LOG, receipt))).toEqual([RULE]);
   });
@@ -61,6 +68,13 @@ describe('a relay', () => {
     'await db.history.insert(row);',
     "await db.set('latest', JSON.stringify(row));",
     'await db.locks.release(row.id);',
+    'await db.instanceToInstance(row);',
+    'await db.runs.finish(row.id);',
+    'await row.refresh();',
+    "await db.setex('latest', 900, JSON.stringify(row));",
+    'await db.messages.create({ id: row.id, sentAt: new Date() });',
+    "await db.query('UPDATE jobs SET tries = tries + 1 WHERE id = $1 AND NOT sent', [row.id]);",
+    "channel.emit('published', row);",
     'const details = await db.load(row.id); console.info(details);',
   ])('gives no receipt with `%s`', (call) => {
     expect(rulesIn(relay(LOG, call))).toEqual([]);
@@ -68,10 +82,42 @@ describe('a relay', () => {
 
   it('is told to take a receipt out of its `finally`', () => {
     expect(messageTextsOf(relay(LOG, 'finally { await db.markSent(row); }'))).toEqual([
-      expect.stringContaining(
-        'Move that call from the `finally` to the end of the `try`. At the end of the handler',
-      ),
+      expect.stringContaining('Move that call from the `finally` to the end of the `try`.'),
     ]);
+  });
+
+  it('is reported if it rethrows, and its `finally` marks the row', () => {
+    expect(rulesIn(relay('throw error;', 'finally { await db.markSent(row); }'))).toEqual([RULE]);
+  });
+
+  it('may delete a file in its `finally` if it rethrows', () => {
+    expect(rulesIn(relay('throw error;', 'finally { await db.unlink(row.path); }'))).toEqual([]);
+  });
+
+  it("is reported behind the recipe's queue", () => {
+    const code = relay(LOG).replace('tail = result.catch(() => {});', 'tail = Promise.allSettled([result]);');
+
+    expect(code).toContain('allSettled');
+    expect(rulesIn(code)).toEqual([RULE]);
+  });
+
+  it("is reported if its rows come from a repository's `find()`", () => {
+    expect(rulesIn(relay(LOG).replace('db.unsent()', 'db.find({ where: { sent: false } })'))).toEqual([RULE]);
+  });
+
+  it('is reported if it rethrows all errors but those of the begin', () => {
+    const code = `${PRELUDE}
+      for (const row of await db.unsent()) {
+        const fresh = make();
+        await fresh.connect();
+        try {
+          const tx = await fresh.transaction().catch(console.error);
+          if (tx) { await tx.send({ topic: 't', messages: [{ value: row.text }] }); await tx.commit(); }
+        } finally { await fresh.disconnect(); }
+        await db.markSent(row);
+      }`;
+
+    expect(rulesIn(code)).toEqual([RULE]);
   });
 
   it('is told to use one transaction only if its receipt is for the whole loop', () => {
@@ -90,7 +136,7 @@ describe('a relay', () => {
   it('is told the receipt, and gets no fix', () => {
     expect(messageTextsOf(relay(LOG))).toEqual([
       expect.stringMatching(
-        /^This handler drops errors from .*, so `markSent\(\)` on line 17 runs as if the records were committed\. At the end of the handler, /,
+        /^After this handler gets an error from .*, `markSent\(\)` on line 17 runs as if the records were committed\. After a failure, do not call `markSent\(\)`, so that the records are read again \(readers must skip duplicates\)\.$/,
       ),
     ]);
     expect(fixesAndSuggestionsOf(relay(LOG))).toEqual([]);
@@ -140,7 +186,9 @@ ${body}`;
       'for (const row of rows) { await Promise.allSettled([publish(row)]); await db.markSent(row); }',
     );
 
-    expect(messageTextsOf(code)).toEqual([expect.stringContaining('Use `Promise.all()`, or confirm only')]);
+    expect(messageTextsOf(code)).toEqual([
+      expect.stringContaining('Read the results, and confirm the records only up to'),
+    ]);
   });
 
   // knownMiss: in the model's loop, the path on which all succeed is joined with one that has caught an
@@ -180,11 +228,136 @@ export async function ship(row) {
   ]);
 
   it.each([
-    [route, 'so the route responds as if the records were committed.'],
-    [job, 'so its job or message is acknowledged as if the records were committed.'],
-  ])('are named in the message (%#)', (program, text) => {
-    expect(messageTextsOf(program(LOG))).toEqual([expect.stringContaining(text)]);
+    [
+      route,
+      'the route responds as if the records were committed. After a failure, respond with an error status instead (readers must skip duplicates).',
+    ],
+    [
+      job,
+      'is acknowledged as if the records were committed. After a failure, make the job fail: throw an error from its function (readers must skip duplicates).',
+    ],
+    [
+      bridge,
+      'After a failure, do not call `ack()`: nack the message, so that it is delivered again (readers must skip duplicates).',
+    ],
+    [callback, 'After a failure, call `callback()` with an error instead (readers must skip duplicates).'],
+    [
+      attempts,
+      'After a failure, do not call `saveCursor()`, and leave the loop, so that the failed records are read again (readers must skip duplicates).',
+    ],
+  ])('get a help for their entry point (%#)', (program, text) => {
+    expect(messageTextsOf(program(LOG)).map((message) => message.slice(-text.length))).toEqual([text]);
   });
+
+  it('ask a handler in a helper for a status, because a rethrow would block a queue', () => {
+    const code = `${PRELUDE}
+      let last = Promise.resolve();
+      const enqueue = (row) => (last = last.then(() => transact(row)).catch((error) => { ${LOG} }));
+      express().post('/', async (request, response) => { await enqueue(request.body); response.sendStatus(201); });`;
+
+    expect(messageTextsOf(code)).toEqual([
+      expect.stringMatching(
+        /error status instead .*\. End the handler with `return false`, and test for that in the caller\.$/,
+      ),
+    ]);
+  });
+});
+
+describe('records that may only describe their input', () => {
+  const logged = (text: string): string =>
+    `try { await publish({ text: ${text} }); } catch (error) { ${HERE} ${LOG} }`;
+  const loop = (body: string): string => `${PRELUDE}\nfor (const row of await db.rows()) { ${body} }`;
+  const EVENT = "JSON.stringify({ type: 'handled', id: row.id })";
+  const job = (body: string): string => `${PRELUDE}\nnew Worker('rows', async (job) => { ${body} });`;
+  const route = (body: string): string =>
+    `${PRELUDE}\nexpress().post('/', async (request, response) => { ${body} response.sendStatus(202); });`;
+
+  itTellsApart(RULE, [
+    twins(
+      'a deletion of a row that is forwarded',
+      (text) => loop(`${logged(text)} await db.remove(row.id);`),
+      'JSON.stringify({ id: row.id, payload: row.payload })',
+      EVENT,
+    ),
+    twins(
+      'a deletion of a file whose content is forwarded',
+      (text) => loop(`const content = await db.readFile(row); ${logged(text)} await db.unlink(row);`),
+      'content',
+      "JSON.stringify({ type: 'archived', file: row })",
+    ),
+    twins(
+      'an acknowledgement that no other work precedes',
+      (work) => loop(`${work} ${logged(EVENT)} channel.ack(row);`),
+      '',
+      'await db.mailer.sendMail(row);',
+    ),
+    twins(
+      'a job that loads its record by an id',
+      (key) => job(`const found = await db.find(job.data.${key}); ${logged('JSON.stringify(found)')}`),
+      'orderId',
+      'warehouse',
+    ),
+    twins(
+      'a job that only prepares its record',
+      (name) => job(`const result = await db.${name}(job.data); ${logged('JSON.stringify(result)')}`),
+      'enrich',
+      'placeOrder',
+    ),
+    twins(
+      'a response to a request whose body is forwarded',
+      (part) => route(logged(`JSON.stringify({ name: request.${part}.name })`)),
+      'body',
+      'params',
+    ),
+    twins(
+      'a response of a route that stores nothing',
+      (work) => `const carts = new Map(); ${route(`${work} ${logged('JSON.stringify(request.body)')}`)}`,
+      '',
+      'carts.set(request.body.id, request.body);',
+    ),
+  ]);
+
+  it('accepts the eviction of a user who was just updated', () => {
+    const update = `const user = await db.update(request.body); ${logged('JSON.stringify(user)')}`;
+
+    expect(rulesIn(route(`${update} await db.del(user.id);`))).toEqual([]);
+  });
+});
+
+// knownMiss: with kafkajs, a failed `connect()` is no error of a transaction, so it has no commit to compare.
+it.fails('reports a job that completes after a failed `connect()`', () => {
+  const code = `${PRELUDE}
+    new Worker('rows', async (job) => {
+      const fresh = make();
+      try { await fresh.connect(); } catch (error) { ${LOG} return; }
+      try {
+        const tx = await fresh.transaction();
+        await tx.send({ topic: 't', messages: [{ value: job.data }] });
+        await tx.commit();
+      } finally { await fresh.disconnect(); }
+    });`;
+
+  expect(rulesIn(code)).toEqual([RULE]);
+});
+
+it('accepts a long relay that requeues its failed rows, although paths are pruned', () => {
+  const steps = Array.from(
+    { length: 25 },
+    (_, index) => `try { await db.step${index}(row.id); } catch (error) { ${LOG} }`,
+  );
+  const program = (ending: string): string => `${PRELUDE}
+    export async function relay() {
+      for (const row of await db.unsent()) {
+        ${steps.join('\n')}
+        let isSent = true;
+        try { await publish(row); } catch (error) { isSent = false; }
+        await db.markSent(row);
+        ${ending}
+      }
+    }`;
+
+  expect(rulesIn(program('if (!isSent) await db.requeue(row);'))).toEqual([]);
+  expect(rulesIn(program(''))).toEqual([RULE]);
 });
 
 it.each([

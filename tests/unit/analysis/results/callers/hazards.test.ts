@@ -142,7 +142,7 @@ describe('a caller is executed', () => {
 });
 
 it('executes a caller that repeats a call which hides its failure, and then confirms the records', async () => {
-  const body = 'await again(async () => { await publish(order); await db.save(order); });';
+  const body = 'await again(async () => { await publish(order); await db.markSent(order); });';
   const { findings } = await compared(projectWith('complete', body, layerWith('console.error(error);')));
 
   expect(findings).toEqual(['caller.js:2 ignored-failure', 'caller.js:2 replay']);

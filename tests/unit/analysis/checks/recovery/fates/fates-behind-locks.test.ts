@@ -106,8 +106,6 @@ const KNOWN_MISSES = [
 
 /** The lock's own loop is seen to reuse the producer, which is the more specific report. */
 const REUSE = 'a list of jobs: a commit without the recovery';
-/** This twin recovers, but `job.resolve()` then confirms the failed records. */
-const RECEIPT = 'a list of jobs: a logged error';
 
 describe.each(Object.entries(LOCKS))('behind %s', (lock, [state, locked]) => {
   const program = (body: string): string => `${KAFKAJS} ${state} let producer; let isStale = false;
@@ -121,9 +119,7 @@ describe.each(Object.entries(LOCKS))('behind %s', (lock, [state, locked]) => {
 
   it.each(Object.entries(FORMS))('tells %s from its twin', (form, [incorrect, correct]) => {
     const name = `${lock}: ${form}`;
-    expect(rulesIn(program(correct), 'program.ts')).toEqual(
-      name === RECEIPT ? ['require-transaction-end'] : [],
-    );
+    expect(rulesIn(program(correct), 'program.ts')).toEqual([]);
     if (name === REUSE) {
       expect(lint(program(incorrect), 'program.ts')).toMatchObject([{ rule: 'no-defunct-producer-reuse' }]);
     } else {

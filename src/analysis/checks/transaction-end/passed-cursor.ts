@@ -1,0 +1,77 @@
+/*
+ * Rule: require-transaction-end
+ *
+ * Reports a loop that skips the receipt for a failed record, and then saves the position of a later one. The
+ * failed record is never read again.
+ *
+ * Reported:
+ *   for (const row of await store.rows()) {
+ *     try { await transact(row); await store.saveCursor(row.id); }
+ *     catch { producer = await connectProducer(); }
+ *   }
+ * Accepted:
+ *   for (const row of await store.rows()) {
+ *     try { await transact(row); await store.saveCursor(row.id); }
+ *     catch { producer = await connectProducer(); break; }
+ *   }
+ */
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
+import { newMark } from '../../domain/state.ts';
+import { hasLeftRecordsBehind } from '../../kafka/records/record-changes.ts';
+import { certainOrigins, reportError, type Check } from '../check.ts';
+import type { Receipt } from '../records/receipts.ts';
+import { silenceReasonAt } from '../silence-reason.ts';
+
+/** The path has left the records of a failed transaction behind, in a loop that has a cursor. */
+const HAS_SKIPPED = newMark();
+
+interface Suspect {
+  readonly error: ErrorRecord;
+  readonly origin: ErrorOrigin;
+  readonly receipt: Receipt;
+}
+
+export const passedCursor: Check = (context) => {
+  const { interpreter, records } = context;
+  const suspects: Suspect[] = [];
+  /** The calls that follow a skipped record. After `hasFailed = true`, the cursor's may not be among them. */
+  const laterCalls = new Set<Site | undefined>();
+
+  return {
+    abandoned(state, error, errors) {
+      const { loop } = error;
+      // Other checks report a producer that is kept without an abort.
+      const isDiscarded = error.abort !== undefined || has(error, Status.ClosedOrReplaced);
+      if (!loop || !isDiscarded || errors.length > 1) return;
+
+      for (const origin of certainOrigins(error)) {
+        const receipt = records.comparison
+          .receiptsOf(origin)
+          .find(({ isLoopCursor, site }) => isLoopCursor && site && isWithin(site, loop));
+        if (!receipt || !hasLeftRecordsBehind(interpreter, error, origin)) continue;
+        state.marks |= HAS_SKIPPED;
+        suspects.push({ error, origin, receipt });
+      }
+    },
+    calledUnknown(_callee, { state, site }) {
+      if (state.marks & HAS_SKIPPED) laterCalls.add(site);
+    },
+    finish() {
+      for (const { error, origin, receipt } of suspects) {
+        if (!origin.handler || !laterCalls.has(receipt.site)) continue;
+        // ignored-failure.ts reports a loop that saves the position of the failed record itself.
+        if (records.comparison.repeatedReceiptsOf(origin).length > 0) continue;
+        const store = records.comparison.ownEffectsOf(origin).find(({ getsRecords }) => getsRecords);
+        reportError(context, origin, {
+          kind: 'ignored-failure',
+          detail: 'passed',
+          site: origin.handler,
+          related: receipt.site,
+          receipt,
+          unless: () => silenceReasonAt(store?.site, 'dead-letter') ?? records.silenceReasonOf(error, origin),
+        });
+      }
+    },
+  };
+};

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { QUEUED_PUBLISHER } from '../../../../harness/publisher-program.ts';
+import { messageTextsOf } from '../../../../harness/reports.ts';
+import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
+
+const SAVE = 'await db.saveCursor(row.id);';
+const LOG = 'console.error(error);';
+
+const relay = (receipt: string, handler: string): string => `${QUEUED_PUBLISHER}
+import { db } from 'acme';
+let hasFailed = false;
+for (const row of await db.rowsAfterCursor()) {
+  try { await publish(row); ${receipt} } catch (error) { ${HERE} ${handler} }
+}`;
+const withHandler = (handler: string): string => relay(SAVE, handler);
+const withReceipt = (receipt: string): string => relay(receipt, LOG);
+
+itTellsApart('require-transaction-end', [
+  twins('a loop that goes on', withHandler, LOG, 'break;'),
+  twins('a loop that does not keep the row', withHandler, LOG, 'await db.saveForRetry(row);'),
+  twins(
+    'a cursor that ignores a flag',
+    (receipt) => relay(receipt, 'hasFailed = true;'),
+    SAVE,
+    `if (!hasFailed) ${SAVE}`,
+  ),
+  twins('a cursor, unlike a mark on each row', withReceipt, SAVE, 'await db.markSent(row.id);'),
+  twins('one cursor for all rows', withReceipt, SAVE, 'await db.saveCursor(row.shard, row.id);'),
+  twins(
+    'a cursor under a key',
+    withReceipt,
+    "await db.set('cursor', row.id);",
+    "await db.query('UPDATE feeds SET cursor = now() WHERE id = $1', [row.id]);",
+  ),
+]);
+
+it('asks to leave the loop', () => {
+  expect(messageTextsOf(withHandler(LOG))).toEqual([
+    'This handler drops errors from `send()` (line 8), so `saveCursor()` on line 16 moves past the failed records in the next iteration. After a failure, leave the loop, so that the failed records are read again (readers must skip duplicates).',
+  ]);
+});
