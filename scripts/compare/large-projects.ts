@@ -58,6 +58,11 @@ export async function inPatchedCopy<T>(
   }
 }
 
+export const withSlip = (project: LargeProject, slip: Patch): LargeProject => ({
+  ...project,
+  patches: [...project.patches, slip],
+});
+
 function secondsToParse(cwd: string): number {
   const start = performance.now();
   execFileSync(process.execPath, [path.join(import.meta.dirname, 'parse-sources.mjs')], { cwd });
@@ -83,8 +88,7 @@ export async function measureLargeProject(
   }));
   const slips = [];
   for (const slip of triesSlips ? project.slips : []) {
-    const patches = [...project.patches, slip];
-    const after = await inPatchedCopy({ ...project, patches }, checkouts, (cwd) => runCheck(build, cwd));
+    const after = await inPatchedCopy(withSlip(project, slip), checkouts, (cwd) => runCheck(build, cwd));
     slips.push({ name: slip.name, rule: slip.rule, isFound: hasNewReport(slip.rule, run, after) });
   }
   return { ...run, project, slips };

@@ -8,12 +8,13 @@ import { repositoryAccuracy, serviceAccuracy } from './accuracy.ts';
 import { codeBlock } from './code-block.ts';
 import { differencesText, type Comparison } from './differences.ts';
 import { largeProjectFigures } from './large-figures.ts';
-import { inPatchedCopy, measureLargeProject } from './large-projects.ts';
+import { inPatchedCopy, measureLargeProject, withSlip, type LargeProject } from './large-projects.ts';
 import LARGE_PROJECTS from './large-projects.json' with { type: 'json' };
 import { checkoutOf } from './repositories.ts';
 import REPOSITORIES from './repositories.json' with { type: 'json' };
 import { runCheck, type CheckRun } from './run-check.ts';
 import { checkServices, VARIANTS } from './services.ts';
+import { withStubbedBuild } from './stubbed-build.ts';
 
 const HELP = `Usage: npm run compare -- [options] [services] [repositories] [large] [OWNER/NAME...]
 
@@ -29,9 +30,11 @@ OWNER/NAME selects one repository or large project. Nothing of theirs is install
 Options:
       --against REVISION   build that revision too, and print the reports, notes and fixes
                            that differ; also accepts the folder of a built checkout
+      --stub PATCH         build the working tree with that patch too, and print what
+                           the patch changes; shows what a mechanism is worth
       --checkouts FOLDER   take the repositories from FOLDER/OWNER+NAME instead of cloning
       --plant-mistakes     also insert each large project's labelled mistakes, one at a time,
-                           and count how many are reported
+                           and count how many are reported, or print what differs
   -h, --help               show this help
 
 Clones and builds are kept in ${CACHE}.
@@ -39,7 +42,7 @@ Clones and builds are kept in ${CACHE}.
 Exit codes:
   0  everything was checked, with or without differences
   1  a project could not be fetched or checked; the output names it
-  2  invalid usage, or the revision could not be built`;
+  2  invalid usage, or the revision or the patch could not be built`;
 
 interface Project {
   readonly name: string;
@@ -47,6 +50,22 @@ interface Project {
 }
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+const largeProject = (project: LargeProject, checkouts: string | undefined): Project => ({
+  name: project.name,
+  check: (build) => inPatchedCopy(project, checkouts, (cwd) => runCheck(build, cwd)),
+});
+
+/** Follows each large project with a project for each of its planted mistakes. */
+const withPlantedMistakes = (projects: readonly Project[], checkouts: string | undefined): Project[] =>
+  projects.flatMap((project) => {
+    const large = LARGE_PROJECTS.find(({ name }) => name === project.name);
+    const planted = large?.slips.map((slip) => ({
+      ...largeProject(withSlip(large, slip), checkouts),
+      name: `${large.name}+${slip.name}`,
+    }));
+    return [project, ...(planted ?? [])];
+  });
 
 function selectProjects(names: readonly string[], checkouts: string | undefined): Project[] {
   if (checkouts !== undefined && !statSync(checkouts, { throwIfNoEntry: false })?.isDirectory()) {
@@ -56,10 +75,7 @@ function selectProjects(names: readonly string[], checkouts: string | undefined)
     name: repository.name,
     check: (build) => runCheck(build, checkoutOf(repository, checkouts)),
   }));
-  const large = LARGE_PROJECTS.map((project): Project => ({
-    name: project.name,
-    check: (build) => inPatchedCopy(project, checkouts, (cwd) => runCheck(build, cwd)),
-  }));
+  const large = LARGE_PROJECTS.map((project) => largeProject(project, checkouts));
   const groups = new Map(Object.entries({ repositories, large }));
   const all = [{ name: 'services', check: checkServices }, ...repositories, ...large];
   const selected = names.flatMap((name) => {
@@ -92,9 +108,13 @@ async function checkEach<P extends { readonly name: string }, T>(
   return results;
 }
 
-async function printDifferences(projects: readonly Project[], oldBuild: string): Promise<void> {
+async function printDifferences(
+  projects: readonly Project[],
+  oldBuild: string,
+  newBuild: string,
+): Promise<void> {
   const comparisons = await checkEach(projects, async ({ name, check }): Promise<Comparison> => {
-    const [before, after] = await Promise.all([check(oldBuild), check(root)]);
+    const [before, after] = await Promise.all([check(oldBuild), check(newBuild)]);
     return { name, before, after };
   });
   if (comparisons.length > 0) console.log(differencesText(comparisons));
@@ -128,19 +148,25 @@ try {
     allowPositionals: true,
     options: {
       against: { type: 'string' },
+      stub: { type: 'string' },
       checkouts: { type: 'string' },
       'plant-mistakes': { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h' },
     },
   });
-  const plantsMistakes = values['plant-mistakes'];
-  if (plantsMistakes && values.against !== undefined) {
-    throw new Error('--plant-mistakes does not work with --against.');
+  const { against, stub, checkouts, 'plant-mistakes': plantsMistakes } = values;
+  if (against !== undefined && stub !== undefined) throw new Error('--stub does not work with --against.');
+  const projects = selectProjects(positionals, checkouts);
+  const compared = plantsMistakes ? withPlantedMistakes(projects, checkouts) : projects;
+  if (values.help) {
+    console.log(HELP);
+  } else if (against !== undefined) {
+    await printDifferences(compared, buildOf(against), root);
+  } else if (stub !== undefined) {
+    await withStubbedBuild(stub, (build) => printDifferences(compared, root, build));
+  } else {
+    await printAccuracy(projects, checkouts, plantsMistakes);
   }
-  const projects = selectProjects(positionals, values.checkouts);
-  if (values.help) console.log(HELP);
-  else if (values.against === undefined) await printAccuracy(projects, values.checkouts, plantsMistakes);
-  else await printDifferences(projects, buildOf(values.against));
 } catch (error) {
   console.error(`compare: ${messageOf(error)}\nTry: npm run compare -- --help`);
   process.exitCode = 2;

@@ -1,11 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { createTwoFilesPatch } from 'diff';
 import { describe, expect, it } from 'vitest';
 import { matchLabels, serviceAccuracy } from '../../../scripts/compare/accuracy.ts';
 import { differencesText } from '../../../scripts/compare/differences.ts';
+import LARGE_PROJECTS from '../../../scripts/compare/large-projects.json' with { type: 'json' };
 import { checkoutOf, type Repository } from '../../../scripts/compare/repositories.ts';
 import { runCheck, type CheckRun } from '../../../scripts/compare/run-check.ts';
+import { withStubbedBuild } from '../../../scripts/compare/stubbed-build.ts';
 import { git } from '../../../scripts/revisions.ts';
 import { root } from '../../../scripts/root.ts';
 import type { Report } from '../../../src/cli/check/result.ts';
@@ -91,6 +94,26 @@ it('does not take a crash for a run without reports', async () => {
   await expect(runCheck(build, build)).rejects.toThrow(/failed \(1\).*crash/s);
 });
 
+it('builds a copy in which a patch stubs a mechanism, and removes that copy', async () => {
+  const file = 'src/analysis/checks/index.ts';
+  const source = readFileSync(path.join(root, file), 'utf8');
+  const stubbed = source.replace('  floating,\n', '');
+  const folder = project({
+    'a.js': FLOATING,
+    'stub.diff': createTwoFilesPatch(`a/${file}`, `b/${file}`, source, stubbed),
+  });
+
+  const { build, run } = await withStubbedBuild(path.join(folder, 'stub.diff'), async (build) => ({
+    build,
+    run: await runCheck(build, folder),
+  }));
+
+  expect(run).toMatchObject({ reports: [], errors: [] });
+  expect(await runCheck(root, folder)).toMatchObject({ reports: [{ rule: RULE }] });
+  expect(readFileSync(path.join(root, file), 'utf8')).toBe(source);
+  expect(existsSync(build)).toBe(false);
+}, 120_000);
+
 it('prints a lost report, a lost fix and a new note', () => {
   const fix = { description: 'Fix it.', range: [0, 1], text: '```' } as const;
   const before = { ...runWith({ fix }, { line: 2 }, { line: 2 }), steps: undefined };
@@ -162,11 +185,25 @@ describe('the command', () => {
     });
   });
 
+  it('compares each planted mistake of a large project as a project of its own', () => {
+    const name = 'Zooz/predator';
+    const slips = LARGE_PROJECTS.flatMap((large) => (large.name === name ? large.slips : []));
+    const { stderr } = compare(project({}), name, '--plant-mistakes', '--against', root);
+
+    expect(slips).not.toEqual([]);
+    expect(stderr.match(/(?<=^\[\d+\/\d+\] ).*/gm)).toEqual([
+      name,
+      ...slips.map((slip) => `${name}+${slip.name}`),
+    ]);
+  });
+
   it.each([
+    ['--stub=missing.diff', "can't open patch"],
+    ['--stub=a.diff --against=HEAD', '--stub does not work with --against.'],
     ['service', 'There is no project "service".'],
     ['--against=missing', '"missing" is neither a revision of this repository nor a built checkout.'],
   ])('refuses %s', (argument, message) => {
-    const { status, stderr } = compare(project({}), argument);
+    const { status, stderr } = compare(project({}), ...argument.split(' '));
 
     expect(status).toBe(2);
     expect(stderr).toContain(message);
