@@ -73,6 +73,7 @@ export const FIX_KINDS = {
   wrap: editorFix('Abort the transaction if anything fails before the commit.', NEW_ABORT),
   beginBefore: editorFix('Begin the transaction before the `try`.', NEW_ABORT),
   checkActive: editorFix('Abort only if `{{test}}`.', AFTER_COMMIT),
+  checkActiveAndLog: editorFix("Abort only if `{{test}}`, and log the abort's error.", AFTER_COMMIT),
   guard: editorFix(
     "Log the abort's error, and go on with the original one.",
     'Records can be lost or duplicated if your code then retries with the same producer.',

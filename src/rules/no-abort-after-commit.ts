@@ -92,7 +92,7 @@ export const noAbortAfterCommit = createRule({
       help: 'Move the code after the commit into its own `try`, and do not rethrow its errors: the consumer would process the record again.{{guard}}',
     },
   },
-  fixes: ['checkActive'],
+  fixes: ['checkActive', 'checkActiveAndLog'],
   kinds: ['abort-after-commit'],
   message: (finding) => ({
     messageId: messageIdOf(finding),

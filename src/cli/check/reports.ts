@@ -82,6 +82,7 @@ export function reportOf(
   const help = texts?.help ?? '';
   const remedies = remediesOf(help);
   const asksForRecovery = remedies.includes('recreate') || remedies.includes('exit');
+  const hasNextRun = finding && isRelayOrJob(finding) && !finding.isInOneOffScript;
   const recreate = finding && apiToRecreate(finding, remedies);
   return {
     file: file.name,
@@ -99,7 +100,7 @@ export function reportOf(
     trace: finding ? traceOf(definition, finding, file, linted) : [],
     ...(finding && recipePointerFor(finding, remedies, file, invocation, textsInTimer(diagnostic, cwd))),
     ...(finding?.isInConsumer && remedies.includes('exit') && { exitingConsumer: finding.client }),
-    ...(finding && isRelayOrJob(finding) && asksForRecovery && { relay: finding.client }),
+    ...(hasNextRun && asksForRecovery && { relay: finding.client }),
     ...(recreate && { recreate }),
     ...fixFieldsOf(message, definition, finding),
   };

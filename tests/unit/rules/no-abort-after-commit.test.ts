@@ -185,8 +185,8 @@ export async function publish(messages) {
           endColumn: 30,
           suggestions: [
             {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.',
+              messageId: 'checkActiveAndLog',
+              desc: "Abort only if `transaction.isActive()`, and log the abort's error. Records are lost if your code then skips them, and duplicated if it resends them after a failed commit.",
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();

@@ -37,6 +37,8 @@ import { alwaysThrows, caughtNameOf, isUnguarded } from '../../preconditions/han
 import { mentionsRollback } from '../../preconditions/prose.ts';
 import { skippableAbortOf, type SkippableAbort } from './skippable-abort.ts';
 
+type Kind = 'checkActive' | 'checkActiveAndLog';
+
 /**
  * Runs the abort only if its condition holds.
  *
@@ -99,14 +101,14 @@ function mayRedeliver(context: FixContext): boolean {
 }
 
 /** Skips the abort after a commit. The commit's failure stays as visible to the caller as it was. */
-export function conditionalAbort(context: FixContext): Candidate<'checkActive'>[] {
+export function conditionalAbort(context: FixContext): Candidate<Kind>[] {
   const abort = skippableAbortOf(context);
   const handler = handlerOf(context.finding);
   // After `tx.commit().catch(() => tx.abort())`, the abort's new condition would never be true.
   if (!abort || handlesOnlyCommit(context.finding, handler)) return [];
 
   const edit = editFor(context, abort, handler);
-  const fix = edit && { ...edit, messageId: 'checkActive' as const, data: { test: abort.test } };
+  const fix = edit && { messageId: 'checkActive' as const, ...edit, data: { test: abort.test } };
   return limited(fix ? [fix] : [], mayRedeliver(context) ? DOUBLES_RECORD : SAFE);
 }
 
@@ -115,7 +117,7 @@ function editFor(
   context: FixContext,
   abort: SkippableAbort,
   handler?: TSESTree.CatchClause,
-): Unnamed | undefined {
+): (Unnamed & { readonly messageId?: Kind }) | undefined {
   const { finding, sourceCode } = context;
   const change = abortOnlyIf(sourceCode, abort);
   // After `await tx.abort().catch(log)`, the rest of the handler follows a failed commit already.
@@ -128,7 +130,8 @@ function editFor(
 
   // In `await tx.abort(); throw error;`, a failed abort would still hide `error`, so the fix guards it too.
   const guard = isUnguarded(finding.node) ? guarded(context, finding.node) : [];
-  return { change: abortOnlyIf(sourceCode, abort, guard) };
+  if (guard.length === 0) return { change };
+  return { change: abortOnlyIf(sourceCode, abort, guard), messageId: 'checkActiveAndLog' };
 }
 
 /**

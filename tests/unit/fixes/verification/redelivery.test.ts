@@ -42,7 +42,9 @@ it('skips the abort where nothing can fail after the commit', () => {
     /no-abort-after-commit/,
   );
 
-  expect(offers).toMatchObject([{ summary: 'editor: Abort only if `tx.isActive()`.' }]);
+  expect(offers).toMatchObject([
+    { summary: "editor: Abort only if `tx.isActive()`, and log the abort's error." },
+  ]);
 });
 
 it.each([

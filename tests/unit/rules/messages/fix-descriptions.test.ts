@@ -27,12 +27,14 @@ const titlesIn = (code: string): string[] =>
   messagesOf(code, 'a.js').flatMap(({ suggestions = [] }) => suggestions.map(({ desc }) => desc));
 
 it('gives ESLint the action, and what to check', () => {
-  expect(titlesIn(publisher('tx'))).toEqual([`Abort only if \`tx.isActive()\`. ${CAUTION}`]);
+  expect(titlesIn(publisher('tx'))).toEqual([
+    `Abort only if \`tx.isActive()\`, and log the abort's error. ${CAUTION}`,
+  ]);
 });
 
 it('shortens a long name in a title', () => {
   expect(titlesIn(publisher(LONG_NAME))).toEqual([
-    `Abort only if \`transactiontransactiontr…iontransaction.isActive()\`. ${CAUTION}`,
+    `Abort only if \`transactiontransactiontr…iontransaction.isActive()\`, and log the abort's error. ${CAUTION}`,
   ]);
 });
 
@@ -44,7 +46,7 @@ it('gives check the name in full', async () => {
   const { reports } = await checked(folder);
 
   expect(reports.flatMap(({ suggestions }) => suggestions.map(({ description }) => description))).toEqual([
-    `Abort only if \`${LONG_NAME}.isActive()\`. ${CAUTION}`,
+    `Abort only if \`${LONG_NAME}.isActive()\`, and log the abort's error. ${CAUTION}`,
   ]);
 });
 

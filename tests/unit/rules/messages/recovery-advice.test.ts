@@ -253,6 +253,27 @@ describe('a relay or a job', () => {
     },
   );
 
+  it.each([
+    'while (isRunning()) for (const shop of shops) await relay();',
+    'await relay(); setInterval(relay, 1000);',
+    "import { Worker } from 'bullmq'; new Worker('outbox', relay);",
+  ])('hears of its next run from check: %s', async (caller) => {
+    const code = confluent(relayWith(SWALLOW, `await producer.connect(); ${caller}`));
+
+    expect(await closingAdviceFor(code)).toContain(OVERSIZED);
+  });
+
+  it.each([
+    'await relay();',
+    'for (const shop of shops) await relay();',
+    'for (let n = 0; n < count; n++) await relay();',
+  ])('hears of no next run if it is a script that runs once: %s', async (caller) => {
+    const code = confluent(relayWith(SWALLOW, `await producer.connect(); ${caller}`));
+
+    expect(messageTextsFrom(THIRD_RULE, code)).toHaveLength(1);
+    expect(await closingAdviceFor(code)).toBeUndefined();
+  });
+
   it('is not taken for one if a route runs it', async () => {
     const code = confluent(relayWith(SWALLOW, "import express from 'express'; express().post('/', relay);"));
 
