@@ -233,7 +233,8 @@ const TYPES = {
       connect: promise('init'),
       disconnect: promise('close'),
       transaction: promise('begin', 'this'),
-      send: { ...promise('send'), membership: 'join' },
+      // lib/producer.js, produce: throws without a topic
+      send: { ...promise('send'), membership: 'join', takes: [objectWith('topic', 'messages')] },
       // lib/kafkajs/_producer.js, sendBatch: throws without `topicMessages`
       sendBatch: { ...promise('send'), membership: 'join', takes: [objectWith('topicMessages')] },
       // lib/kafkajs/_producer.js, sendOffsets: throws without a consumer and with a group id

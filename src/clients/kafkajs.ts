@@ -358,7 +358,8 @@ export const KAFKAJS_TYPES = {
   transaction: {
     kind: 'transaction',
     members: {
-      send: { ...promise('send'), membership: 'join' },
+      // src/producer/messageProducer.js, sendBatch: throws without a topic
+      send: { ...promise('send'), membership: 'join', takes: [objectWith('topic', 'messages')] },
       // src/producer/messageProducer.js, sendBatch: without `topicMessages` it sends nothing, and succeeds.
       sendBatch: { ...promise('send'), membership: 'join', takes: [objectWith('topicMessages')] },
       // src/producer/eosManager/index.js, sendOffsets: asserts

@@ -152,8 +152,8 @@ export interface Branch {
 
 export type Terminator =
   | { readonly op: 'jump'; readonly target: Block }
-  /** The back edge of the loop at `at`. */
-  | { readonly op: 'repeat'; readonly target: Block; readonly at: Location }
+  /** The back edge of the loop at `at`. An endless loop has no test that can end it, as `while (true)`. */
+  | { readonly op: 'repeat'; readonly target: Block; readonly at: Location; readonly isEndless: boolean }
   | Branch
   | {
       readonly op: 'next';

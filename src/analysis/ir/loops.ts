@@ -45,6 +45,9 @@ function lowerInit(b: Builder, { init }: TSESTree.ForStatement): void {
   else if (init) b.expression(init);
 }
 
+const isEndless = (node: LoopNode): boolean =>
+  'test' in node && (!node.test || (node.test.type === T.Literal && Boolean(node.test.value)));
+
 /** The header starts each iteration. The latch, to which `continue` leads, ends it with the back edge. */
 export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[]): void {
   const [header, latch, done] = [b.newBlock(), b.newBlock(), b.newBlock()];
@@ -74,5 +77,5 @@ export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[])
   b.enter(latch);
   if (node.type === T.ForStatement && node.update) b.expression(node.update);
   if (node.type === T.DoWhileStatement) lowerTest(b, node.test, done);
-  b.end({ op: 'repeat', target: header, at }, done);
+  b.end({ op: 'repeat', target: header, at, isEndless: isEndless(node) }, done);
 }

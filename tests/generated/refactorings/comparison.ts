@@ -31,7 +31,7 @@ export const textAt = (file: string): string => readFileSync(path.join(folder, f
 
 export const programAt = (file: string): TSESLint.SourceCode => sourceOf(textAt(file), file);
 
-const kindsIn = (source: TSESLint.SourceCode, context?: FileContext): string[] =>
+export const kindsIn = (source: TSESLint.SourceCode, context?: FileContext): string[] =>
   analysisOf(source, context)?.findings.map(({ kind }) => kind) ?? [];
 
 /** Gives the kinds of the findings after a change; undefined if the change does not apply to the program. */

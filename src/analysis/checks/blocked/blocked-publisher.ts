@@ -96,7 +96,7 @@ export const blockedPublisher: Check = (context) => {
             site: write.site,
             quoted: { name: write.name },
             needsImporter: sequel === 'importers',
-            unless: () => fates.deliberateStopAfter(origin),
+            unless: () => fates.deliberateStopAfter(error, origin),
           } as const;
           const connect = origin.call ? undefined : connects.get(origin.site);
           if (connect) {

@@ -17,7 +17,7 @@ import { reachable } from '../../domain/reachability.ts';
 import type { Site } from '../../domain/sites.ts';
 import type { Value } from '../../domain/values.ts';
 import type { IrFunction } from '../../ir/instructions.ts';
-import { derivesFrom, isDelivered, usesHandlerArgument } from '../../kafka/consumers/batches.ts';
+import { isDelivered, sourcesIn, usesHandlerArgument } from '../../kafka/consumers/batches.ts';
 import { clusterOf } from '../../kafka/creations.ts';
 import type { Creation, OperationEvent } from '../../kafka/events.ts';
 import type { Check } from '../check.ts';
@@ -80,9 +80,8 @@ export const missingOffsets: Check = ({ interpreter, report }) => {
       }
       if (!begin || !state.isOnSuccessPath) return; // a send after an error may be a dead letter
       if (operation === 'commit') committed.set(begin, interpreter.coverage.current);
-      if (operation === 'send' && !sends.has(begin) && derivesFrom(interpreter, invocation, isInput)) {
-        sends.set(begin, event);
-      }
+      if (operation !== 'send' || sends.has(begin)) return;
+      if (sourcesIn(interpreter, invocation, 'some-path').some(isInput)) sends.set(begin, event);
     },
     finish() {
       for (const [begin, { site, client, producer }] of sends) {

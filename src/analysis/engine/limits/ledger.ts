@@ -48,7 +48,7 @@ type OmissionKind =
   | 'error-handlers'
   /** An import whose top level is too long. The note is on that file. */
   | 'long-import'
-  /** Some of the importers on which a report depends. The report is withdrawn. */
+  /** Some of the importers on which a report depends. */
   | 'importers';
 
 /** Code that was not executed. `check` has a note at `at`. */

@@ -1,5 +1,6 @@
 /* Recognises what a consumer gives to `eachMessage` and `eachBatch`. */
 import { typeOf } from '../../../clients/index.ts';
+import { alternativesOf } from '../../domain/join.ts';
 import { reachable } from '../../domain/reachability.ts';
 import { fieldNameOf, nameIn, shapeOf, untyped, type Value } from '../../domain/values.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
@@ -31,13 +32,19 @@ export const isHighWatermark = (value: Value): boolean => isBatch(objectWithFiel
 export const isUncommittedOffsets = (value: Value): boolean =>
   isBatchPayload(shapeOf(objectWithField(value, 'uncommittedOffsets')));
 
-/** The values that the arguments of a call hold, and those that they are computed from. */
+/**
+ * The values that the arguments of a call hold, and those that they are computed from.
+ *
+ * @param extent - With `some-path`, a value that was joined from several paths has the sources of each.
+ */
 export const sourcesIn = (
   interpreter: Interpreter,
   { state, args }: Pick<Invocation, 'state' | 'args'>,
+  extent: 'every-path' | 'some-path' = 'every-path',
 ): Value[] => [
   ...reachableFrom(reachable(interpreter.values, state, args, 'local'), (source) => [
     ...(source.kind === 'term' ? source.args : []),
+    ...(extent === 'some-path' ? alternativesOf(source) : []),
     interpreter.awaited.get(source) ?? source,
   ]),
 ];

@@ -160,9 +160,10 @@ function isFailedAbortHandled(report: CheckReport, context: Context): boolean {
  *   return (tail = tail.then(() => transact(record)));       // publisher.js
  *   app.post('/orders', (request) => publish(request.body)); // server.js
  */
-function isNeverCalledAgain({ needsImporter, site }: CheckReport, context: Context): boolean {
+function lacksSecondCaller({ needsImporter, site }: CheckReport, context: Context): boolean {
   if (!needsImporter) return false;
   const blocker = savedLineAt(site, context);
+  if (blocker === undefined) return false; // the importers know nothing about a line with an unsaved edit
   return !context
     .importers()
     .footprints.flatMap(({ reports }) => reports)
@@ -172,15 +173,18 @@ function isNeverCalledAgain({ needsImporter, site }: CheckReport, context: Conte
 export function withoutExcusedReports(run: Run, linted: ExaminedFile): Run {
   const context = { run, linted, importers: lazy(() => nearestImportersOf(linted, new Map())) };
   const swallowing = run.reports.filter((report) => isSwallowingExcused(report, context));
+  const blocking = run.reports.filter((report) => lacksSecondCaller(report, context));
   const isExcused = (report: CheckReport): boolean =>
     swallowing.includes(report) ||
     isTransactionEnded(report, context) ||
     isFailedAbortHandled(report, context) ||
-    isNeverCalledAgain(report, context);
+    (blocking.includes(report) && context.importers().isComplete);
   const reports = run.reports.filter((report) => !isExcused(report));
-  if (reports.length === run.reports.length) return run;
+  if (reports.length === run.reports.length && blocking.length === 0) return run;
 
-  // Importers that were not all analysed are only assumed to heed a status, so `check` gives a note.
-  const unjudged = context.importers().isComplete ? [] : swallowing.map(({ site }) => userSite(site).at);
-  return { ...run, reports, ledger: run.ledger.withOmissions('importers', unjudged) };
+  // Importers that were not all analysed are only assumed to heed a status, and to call a blocked function
+  // again, so `check` gives a note.
+  const unjudged = context.importers().isComplete ? [] : [...swallowing, ...blocking];
+  const places = unjudged.map(({ site }) => userSite(site).at);
+  return { ...run, reports, ledger: run.ledger.withOmissions('importers', places) };
 }

@@ -147,7 +147,7 @@ export class Fates {
     const hasStored = reactionsTo(this.interpreter, origin).some(({ kind }) => kind === 'store');
     // What follows a refused abort does not help a path on which the abort succeeds, or the reverse.
     const uses = this.#uses
-      .after(origin)
+      .afterSameAbort(error, origin)
       .filter((use) => has(use.error, Status.Usable) === has(error, Status.Usable));
     return recoversBeforeReuse(uses, error, origin, hasStored);
   }
@@ -180,10 +180,10 @@ export class Fates {
    * The recovery that a path skips because another call is already making it: the path has tested a shared
    * flag, as in `if (isReconnecting) return`, and other paths recover from the same variants.
    */
-  #recoveryInProgress(origin: ErrorOrigin): SilenceReason | undefined {
+  #recoveryInProgress(error: ErrorRecord, origin: ErrorOrigin): SilenceReason | undefined {
     const isBehindFlag = ((origin.doubt?.reasons ?? 0) & DoubtReason.SharedFlag) !== 0;
     if (!isBehindFlag) return undefined;
-    const recovered = variantsWhere(this.#uses.after(origin), isRecoveryInTime);
+    const recovered = variantsWhere(this.#uses.afterSameAbort(error, origin), isRecoveryInTime);
     return isSubset(origin.mask, recovered) ? this.#laterRecovery(origin) : undefined;
   }
 
@@ -208,7 +208,7 @@ export class Fates {
       silenceReasonAt(entry && callerInBaseClass(interpreter, entry)?.at, 'base-class') ??
       silenceReasonAt(generatorOf(producer)?.at, 'generator') ??
       silenceReasonAt(this.#readiness.leftUnsetBy(origin), 'readiness-flag') ??
-      this.#recoveryInProgress(origin) ??
+      this.#recoveryInProgress(error, origin) ??
       silenceReasonAt(isTaskError && recoveringTaskCallerIn(interpreter.project.linted)?.at, 'task-caller') ??
       (isClosed ? this.connectionListenerOf(producer) : undefined)
     );
@@ -349,9 +349,9 @@ export class Fates {
   }
 
   /** What shows that a failure may be meant to end all work: a stop, a flag, an event or unknown code. */
-  deliberateStopAfter(origin: ErrorOrigin): SilenceReason | undefined {
+  deliberateStopAfter(error: ErrorRecord, origin: ErrorOrigin): SilenceReason | undefined {
     const stop = this.#uses
-      .after(origin)
+      .afterSameAbort(error, origin)
       .find(({ kind, time }) => kind === 'stops' && time !== 'next-iteration');
     return (
       silenceReasonAt(stop?.site, 'stops') ??
@@ -391,14 +391,15 @@ export class Fates {
    * The variants of an origin for which an incomplete recovery, such as a close without a new producer, is
    * not completed on any path.
    */
-  variantsLeftWith(defect: Defect, { producer }: ErrorRecord, origin: ErrorOrigin): bigint {
+  variantsLeftWith(defect: Defect, failure: ErrorRecord, origin: ErrorOrigin): bigint {
+    const { producer } = failure;
     // A closed producer refuses the next transaction. That is harmless if the handler then replaces it:
     //   if (error.name !== 'KafkaJSProtocolError') cached = undefined; await producer.disconnect();
     const isOnlyClosed = defect === 'closed' || defect === 'reconnected';
     if (isOnlyClosed && this.#uses.recoversFromRefusal(producer)) return 0n;
     const completes = ({ kind, error }: ProducerUse): boolean =>
       kind === 'completes' && error.producer === producer;
-    return without(origin.mask, variantsWhere(this.#uses.after(origin), completes));
+    return without(origin.mask, variantsWhere(this.#uses.afterSameAbort(failure, origin), completes));
   }
 
   /** The error as it will be in the next call, if every call starts with a `connect()`: see reconnects.ts. */

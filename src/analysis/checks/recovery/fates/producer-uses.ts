@@ -47,6 +47,7 @@ export interface ProducerUse {
   /** Where it happens: before the failed call or iteration is over, or in the next one. */
   readonly time: 'at-once' | 'next-iteration' | 'next-call';
   readonly readsFailureState: boolean;
+  readonly followsFailedAbort: boolean;
 }
 
 /** Its answers are final once all entry points have run. */
@@ -91,6 +92,9 @@ export class ProducerUses {
     const time = this.#timeOf(error);
     const branches = state.recoveryBranches;
     const readsFailureState = (state.marks & READS_FAILURE_STATE) !== 0;
+    // One second call stands for all paths that leave the same shared state, whatever became of their aborts.
+    const followsFailedAbort =
+      !this.#isSecondCall && state.errors.some(({ table }) => table?.operation === 'abort');
     for (const origin of error.origins) {
       this.#byOperation.getOrInsert(origin.site, []).push({
         kind,
@@ -100,6 +104,7 @@ export class ProducerUses {
         branches,
         time,
         readsFailureState,
+        followsFailedAbort,
       });
     }
   }
@@ -261,6 +266,12 @@ export class ProducerUses {
   /** The uses on all paths from an error origin's operation that share a variant with it. */
   after({ site, mask }: ErrorOrigin): ProducerUse[] {
     return (this.#byOperation.get(site) ?? []).filter((use) => overlap(use.origin.mask, mask));
+  }
+
+  /** The same, but what follows a failed abort does not count for an error whose abort has succeeded. */
+  afterSameAbort(error: ErrorRecord, origin: ErrorOrigin): ProducerUse[] {
+    const isAborted = has(error, Status.NotFenced | Status.NotCommitted | Status.Usable);
+    return this.after(origin).filter(({ followsFailedAbort }) => !(isAborted && followsFailedAbort));
   }
 
   /** Whether every path of an error has stopped the server, timer or consumer that makes the next call. */

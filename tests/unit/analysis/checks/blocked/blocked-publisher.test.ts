@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { MAX_ANALYSED_IMPORTERS } from '../../../../../src/analysis/coverage-limits.ts';
 import { rulesIn } from '../../../../harness/lint.ts';
 import { TestProject } from '../../../../harness/linted-project.ts';
 import { PUBLISHER } from '../../../../harness/publisher-program.ts';
@@ -48,6 +49,32 @@ export function publish(row) { ${HERE} ${body} }`;
 
     expect(['bus.js', 'main.js'].flatMap((file) => project.lint(file))).toEqual(rules);
   });
+
+  it.each([
+    [KEEPING, [RULE]],
+    [SETTLED, []],
+  ])('is judged if its route is beyond the importers that are analysed (%#)', (body, rules) => {
+    const services = Array.from({ length: MAX_ANALYSED_IMPORTERS }, (_, index): [string, string] => [
+      `events-${index}.js`,
+      "import { publish } from './bus.js'; export const create = (row) => publish(row);",
+    ]);
+    const project = new TestProject({
+      ...Object.fromEntries(services),
+      'bus.js': publisher(body),
+      'server.js': `${IMPORTS} import { publish } from './bus.js';\n${ROUTE}`,
+    });
+
+    expect(project.lint('bus.js')).toEqual(rules);
+  });
+
+  it('is reported while its line has an unsaved edit', () => {
+    const project = new TestProject({
+      'bus.js': publisher(KEEPING),
+      'main.js': `${IMPORTS} import { publish } from './bus.js';\n${ROUTE}`,
+    });
+
+    expect(project.lint('bus.js', {}, publisher(`${KEEPING} /* edited */`))).toEqual([RULE]);
+  });
 });
 
 describe('a busy flag', () => {
@@ -83,6 +110,41 @@ setInterval(() => tick().catch(console.error), 1000);`;
   it('may stay set in a function that is not known to run again', () => {
     expect(rulesIn(timer(`${WORK} isBusy = false;`).replace(/setInterval.*/, 'await tick();'))).toEqual([]);
   });
+});
+
+describe.each([
+  [
+    'kafkajs',
+    `${KAFKAJS} async function create() { const created = make(); await created.connect(); return created; }`,
+  ],
+  [
+    "Confluent's client",
+    `import { KafkaJS } from '@confluentinc/kafka-javascript';
+async function create() { const created = new KafkaJS.Kafka().producer({ 'transactional.id': 't' }); await created.connect(); return created; }`,
+  ],
+])('an exit after a failed abort, with %s', (_client, setup) => {
+  const timer = (handler: string): string => `${setup} ${IMPORTS}
+const exit = () => process.exit(1);
+let producer = await create(), isBusy = false;
+async function announce(record) {
+  const tx = await producer.transaction().catch(exit);
+  try { await tx.send(record); } catch (error) { await tx.abort().catch(exit); producer = await create().catch(exit); throw error; }
+  await tx.commit().catch(exit);
+}
+setInterval(async () => {
+  if (isBusy) return;
+  isBusy = true; ${HERE}
+  try { await announce(await db.next()); isBusy = false; } catch (error) { ${handler} }
+}, 1000);`;
+
+  itTellsApart(RULE, [
+    twins(
+      'a flag that stays set after an abort that succeeds',
+      timer,
+      'console.warn(error);',
+      'isBusy = false;',
+    ),
+  ]);
 });
 
 describe('a cached promise', () => {

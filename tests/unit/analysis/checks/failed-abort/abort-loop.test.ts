@@ -103,3 +103,37 @@ it.each([
 
   expect(rulesIn(code, 'program.ts').includes('no-abortable-handling-around-abort')).toBe(isReported);
 });
+
+describe("an abort's error that is wrapped in an unknown class", () => {
+  const wrapping = (
+    error: string,
+  ): string => `import { KafkaException, TransactionAbortableException } from '@example/kafka';
+export async function deliver(producer, record) {
+  let needsAbort = false;
+  for (;;) { ${HERE}
+    try {
+      if (needsAbort) await producer.abortTransaction().catch((cause) => { throw ${error}; });
+      await producer.beginTransaction();
+      await producer.send(record);
+      return await producer.commitTransaction();
+    } catch (error) {
+      if (!(error instanceof TransactionAbortableException)) throw error;
+      needsAbort = true;
+    }
+  }
+}`;
+
+  itTellsApart(
+    'no-abortable-handling-around-abort',
+    ["('The abort has failed', { cause })", '(cause.message)', '()'].map((args) =>
+      twins(
+        `the abortable class with ${args}`,
+        wrapping,
+        `new TransactionAbortableException${args}`,
+        `new KafkaException${args}`,
+        // knownFalse: a test of a new error that holds nothing of the abort's is not seen as a test of that.
+        args === '()' ? 'correct' : undefined,
+      ),
+    ),
+  );
+});

@@ -38,3 +38,16 @@ it.each([
 ])('accepts a handler that %s', (_, code) => {
   expect(lint(code, 'program.js')).toEqual([]);
 });
+
+itTellsApart('require-matching-offsets', [
+  twins(
+    'input that one of several async functions returns',
+    (more) =>
+      `import { match } from 'ts-pattern'; ${consuming(
+        "await match(payload.topic).with('logins', async () => payload.message.key).otherwise(async () => payload.message.value)",
+        more,
+      )}`,
+    HERE,
+    OFFSETS,
+  ),
+]);

@@ -152,3 +152,37 @@ describe('the promise of a begin that is used as the transaction', () => {
     twins('a helper', using, 'open()', 'await open()'),
   ]);
 });
+
+describe('in an endless loop', () => {
+  const relay = (work: string, loop = 'while (true) await relay(await next());'): string => `${KAFKAJS}
+const producer = make();
+await producer.connect();
+let last;
+async function relay(record) {
+  try {
+    const tx = await producer.transaction();
+    await tx.send(record);
+    ${work}
+  } catch { process.exit(1); }
+}
+${loop}`;
+
+  itTellsApart(RULE, [
+    twins('a commit that is not awaited', relay, `tx.commit(); ${HERE}`, 'await tx.commit();'),
+    twins(
+      'a commit that the next iteration does not await',
+      (work) => relay(work, 'for (;;) { await last; await relay(await next()); }'),
+      `tx.commit(); ${HERE}`,
+      'last = tx.commit();',
+    ),
+  ]);
+
+  it.each([
+    'let running; while (true) { const record = await next(); await running; running = relay(record); }',
+    'const all = []; for (;;) { await all.at(-1); all.push(relay(await next())); if (isDone()) break; } await Promise.all(all);',
+  ])('accepts a promise that is kept for later: %s', (loop) => {
+    const code = relay('await tx.commit();', loop).replace('process.exit(1);', 'throw new Error();');
+
+    expect(lint(code, 'program.js').map(({ rule }) => rule)).not.toContain(RULE);
+  });
+});

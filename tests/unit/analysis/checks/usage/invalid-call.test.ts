@@ -98,3 +98,15 @@ it("reports Confluent's `uncommittedOffsets()`, which always throws", () => {
     '@confluentinc/kafka-javascript does not implement `uncommittedOffsets()`, so this always throws. Send `String(BigInt(message.offset) + 1n)` as the offset, for the last record of this transaction.',
   ]);
 });
+
+describe("a transaction's send", () => {
+  const sending = (record: string): string => `${KAFKAJS}
+const producer = make();
+export async function publish(messages, defaults) {
+  ${transaction(`await tx.send(${record});`)}
+}`;
+
+  itTellsApart('valid-transaction-call', [
+    twins('one without a topic', sending, `{ messages } ${HERE}`, '{ ...defaults, messages }'),
+  ]);
+});
