@@ -18,12 +18,12 @@ export const noBlockedPublisher = createRule({
     flag: {
       problem:
         'After an error from {{call}}, `{{name}}` is not reset, so no later call begins a transaction.',
-      help: 'Reset it in a `finally`, and let the error propagate as before. Keep the failed records for the next run.',
+      help: 'Reset it in a `finally`, and let the error propagate as before. If the failed records were removed from a buffer, as by `splice()`, put them back at its front in a `catch`.',
     },
     queue: {
       problem:
         'After an error from {{call}}, the queue `{{name}}` keeps the rejected promise, so no later call begins a transaction.',
-      help: "Keep the task's promise in a variable `result`, store `result.catch(() => {})` in the queue, and return `result`. The caller must not move past the failed records.",
+      help: "Keep the task's promise in a variable `result`, store `result.catch(() => {})` in the queue, and end with `return result`, or callers take a failure for a success. They must not move past the failed records.",
     },
     cache: {
       problem:
