@@ -115,10 +115,18 @@ export function isInErrorCallback({ client, handler, node }: Finding): boolean {
   return isFunction(place) || enclosingFunction(place)?.async === false;
 }
 
+const INSTEAD_OF_RETHROW = {
+  'own-loop': 'give up this attempt',
+  'outer-loop': 'throw the error to a new `catch` inside the loop',
+  server: 'make the route respond with an error',
+  worker: 'make the callback nack its message',
+} as const;
+
 /** The words for a rethrow, or for what to do where nothing would catch it. */
 export function passErrorOn(finding: Finding, rethrow = 'rethrow the error'): string {
   if (finding.isLastHandler) return 'give up this attempt';
-  return isInErrorCallback(finding) ? 'pass the error to your caller' : rethrow;
+  if (isInErrorCallback(finding)) return 'pass the error to your caller';
+  return finding.endedByRethrow ? INSTEAD_OF_RETHROW[finding.endedByRethrow] : rethrow;
 }
 
 /** The condition under which a failed commit or abort may be repeated, in the client's own terms. */

@@ -13,10 +13,10 @@ import { isTimeout } from '../../../taxonomy/index.ts';
 import { profileOf } from '../../../clients/index.ts';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
 import { encloses, isWithin, type Site } from '../../domain/sites.ts';
-import { maskOf, rowsIn, without } from '../../domain/variants.ts';
+import { maskOf, overlap, rowsIn, without } from '../../domain/variants.ts';
 import { errorsIn } from '../../engine/errors/error-flow.ts';
 import type { Exit } from '../../engine/interpreter.ts';
-import { isPicked } from '../../kafka/errors/effects.ts';
+import { inDoubtVariants, isPicked } from '../../kafka/errors/effects.ts';
 import { certainOrigins, reportError, type Check } from '../check.ts';
 import { hasUnseenCallers, namedFunctionAround } from '../queries/unseen-callers.ts';
 import { callFrom } from '../queries/report-sites.ts';
@@ -66,7 +66,9 @@ const isPassedOnAnyway = ({ error, recipient }: AbortCause): boolean =>
 function needsOnlyAbort({ table }: ErrorRecord, origin: ErrorOrigin): boolean {
   if (!table) return false;
   // With the Node.js clients, the help would drop the abort's error, which swallowed-abort.ts reports.
-  if (!profileOf(table.client).behaviour.followsKipHandling) return isPicked(origin);
+  if (!profileOf(table.client).behaviour.followsKipHandling) {
+    return isPicked(origin) && !overlap(origin.mask, inDoubtVariants(table));
+  }
   const others = [...rowsIn(table, without(origin.mask, maskOf(table, 'producer-abortable')))];
   return others.every((row) => table.operation === 'send' && isTimeout(row));
 }

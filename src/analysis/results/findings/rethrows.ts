@@ -1,5 +1,5 @@
 /* What would follow if a handler rethrew its error. The answers change only the advice of a finding. */
-import { contains, enclosingTry } from '../../../support/syntax/enclosing.ts';
+import { contains, enclosingLoop, enclosingTry } from '../../../support/syntax/enclosing.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.ts';
 import {
   chainEnd,
@@ -7,11 +7,12 @@ import {
   nextInChain,
   rejectionHandlerOf,
 } from '../../../support/syntax/promise-chain.ts';
+import { lastNameOf } from '../../../support/syntax/static-name.ts';
 import type { CheckReport } from '../../checks/check.ts';
 import { divergence, userSite } from '../../checks/queries/report-sites.ts';
 import { encloses, entrySiteOf, type Site } from '../../domain/sites.ts';
 import type { Location } from '../../ir/instructions.ts';
-import type { ReceiptOfFinding } from '../../result.ts';
+import type { Finding, ReceiptOfFinding } from '../../result.ts';
 import type { Run } from '../runs/run-checks.ts';
 
 type Nodes = ReadonlyMap<Location, TSESTree.Node>;
@@ -24,13 +25,16 @@ function handlerOf(node: TSESTree.Node): TSESTree.Node | undefined {
   return tryStatement && (tryStatement.handler ?? handlerOf(tryStatement));
 }
 
+/** What the callback of `promise.catch(callback)` throws comes out of that call. */
+const throwerAt = (node: TSESTree.Node): TSESTree.Node =>
+  node.parent && rejectionHandlerOf(node.parent) === node ? node.parent : node;
+
 /** Whether nothing would catch what a handler throws, as in `setInterval(() => flush().catch(handler))`. */
 function isUncaught(handler: Site, nodes: Nodes, { fireAndForget }: Run): boolean {
   for (const { at } of handler.chain.toReversed()) {
     const node = nodes.get(at);
     if (!node) continue;
-    // What the callback of `promise.catch(callback)` throws comes out of that call.
-    const thrower = node.parent && rejectionHandlerOf(node.parent) === node ? node.parent : node;
+    const thrower = throwerAt(node);
     if (handlerOf(thrower)) return false;
     if (rejectionHandlerOf(thrower) && discardOf(chainEnd(thrower))) return true;
   }
@@ -49,6 +53,43 @@ export const isLastHandler = (handler: Site, nodes: Nodes, run: Run): boolean =>
       run.timers.has(entrySiteOf(origin.handler)) &&
       isUncaught(origin.handler, nodes, run),
   );
+
+/** Whether a loop runs until the program stops: `while (isRunning)`, but not `while (rows.length > 0)`. */
+function isPollLoop(loop: TSESTree.Node): boolean {
+  if (!('test' in loop)) return false;
+  const { test } = loop;
+  if (!test) return true;
+  return (
+    test.type !== T.BinaryExpression && test.type !== T.AssignmentExpression && lastNameOf(test) !== 'length'
+  );
+}
+
+/** See {@link Finding.endedByRethrow}. */
+export function endedByRethrow(
+  { kind, origin }: CheckReport,
+  nodes: Nodes,
+  run: Run,
+): Finding['endedByRethrow'] {
+  if (!origin?.handler) return undefined;
+  const { handler, begin } = origin;
+  // A rethrow is meant to end a loop that repeats a send, or the transaction of a replay or a futile retry.
+  const mustGoOn = (loop: TSESTree.Node): boolean =>
+    (kind === 'swallowed' || kind === 'resend') &&
+    isPollLoop(loop) &&
+    (begin ?? origin.site).chain
+      .flatMap(({ at }) => nodes.get(at) ?? [])
+      .some((call) => contains(loop, call));
+
+  for (const node of handler.chain.toReversed().flatMap(({ at }) => nodes.get(at) ?? [])) {
+    const loop = enclosingLoop(throwerAt(node));
+    const outer = handlerOf(throwerAt(node));
+    if (loop && mustGoOn(loop) && !(outer && contains(loop, outer))) {
+      return node === nodes.get(handler.at) ? 'own-loop' : 'outer-loop';
+    }
+    if (outer) return undefined;
+  }
+  return run.unguardedEntries.get(entrySiteOf(handler));
+}
 
 /** Whether a handler is written in a function that a framework calls again and again, such as a route. */
 export function isInRoute(handler: Site, { repeated }: Run): boolean {

@@ -20,6 +20,8 @@ export interface OperationRecords {
   readonly consumers: Map<Site, IrFunction>;
   /** The entry points whose errors nobody catches, such as the callbacks of timers. */
   readonly fireAndForget: Set<Site>;
+  /** The routes and message callbacks whose rejection would end the process. */
+  readonly unguardedEntries: Map<Site, 'server' | 'worker'>;
   /** The entry points with an operation that a timer or a scheduler calls. */
   readonly timers: Set<Site>;
   /** The same, together with the others that are known to be called again, such as routes. */
@@ -35,18 +37,21 @@ export const newOperationRecords = (): OperationRecords => ({
   producerOwners: new Map(),
   consumers: new Map(),
   fireAndForget: new Set(),
+  unguardedEntries: new Map(),
   timers: new Set(),
   repeated: new Set(),
   jobs: new Set(),
 });
 
 function noteEntryPoint(
-  { consumers, fireAndForget, timers, repeated, jobs }: OperationRecords,
+  { consumers, fireAndForget, unguardedEntries, timers, repeated, jobs }: OperationRecords,
   event: OperationEvent,
 ): void {
   const { entry, coverage } = event.interpreter;
   const entrySite = entrySiteOf(event.site);
   if (behaviourOf(entry).isResultDiscarded) fireAndForget.add(entrySite);
+  if (entry?.kind === 'bare-request') unguardedEntries.set(entrySite, 'server');
+  if (entry?.kind === 'delivery') unguardedEntries.set(entrySite, 'worker');
   if (coverage.scheduled.has(coverage.current)) timers.add(entrySite);
   if (timers.has(entrySite) || behaviourOf(entry).repeats) repeated.add(entrySite);
   if (behaviourOf(entry).runsOnce || entry?.kind === 'job') jobs.add(entrySite);

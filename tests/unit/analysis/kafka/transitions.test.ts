@@ -239,7 +239,7 @@ export async function publish(messages) {
   try {
     await producer.send({ topic: 'orders', messages });
   } catch (error) {
-    await producer.abort().catch((abortError) => console.error(abortError));
+    await producer.abort().catch(() => process.exit(1));
     if (error.name === 'KeySerializationError') return 'bad key';
     if (error.code === KafkaJS.ErrorCodes.ERR__VALUE_SERIALIZATION) return 'bad value';
     throw error;
