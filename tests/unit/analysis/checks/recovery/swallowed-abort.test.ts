@@ -123,6 +123,14 @@ for (;;) await publish(await nextRecord());`;
     ],
   ]);
 
+  // knownMiss: only a Kafka operation's errors are compared with its unknown ones.
+  it.fails("reports a logged abort after the application's own error", () => {
+    const handler = `if (error.name !== 'TaxUnavailable') process.exit(1);\n${guarded('')}\nreturn false;`;
+    const code = publisher(handler).replace('send(record)', 'send(await withTax(record))');
+
+    expect(lint(code, 'program.js').map(({ rule }) => rule)).toContain(RULE);
+  });
+
   it('names the first step of the recovery', () => {
     const handler = `if (isAbortable(error)) ${guarded('')}\nelse await renew();\nthrow error;`;
     const code = publisher(
