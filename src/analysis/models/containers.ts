@@ -4,7 +4,6 @@
  * result stands for the registration in the calls chained to it.
  */
 import { Status } from '../domain/errors.ts';
-import { looksLikeContainer } from '../name-guesses/control-flow.ts';
 import { returning } from '../domain/state.ts';
 import { libraryNameOf, constantTextOf, type Value } from '../domain/values.ts';
 import { caughtErrors, mark } from '../engine/errors/error-flow.ts';
@@ -122,7 +121,7 @@ const providing =
 
 /** awilix's `register(name, resolver)` and `register({ name: resolver })`. */
 const registerResolvers: Method = (interpreter, { state, receiver, args: [first = receiver, second] }) => {
-  const { values, attached } = interpreter;
+  const { values } = interpreter;
   const named = Array.from(
     state.get(first)?.fields ?? [],
     ([key, registered]) => [values.constant(key), registered] as const,
@@ -133,12 +132,6 @@ const registerResolvers: Method = (interpreter, { state, receiver, args: [first 
       ...draft,
       injection: draft.injection ?? draftsOf(interpreter).get(receiver)?.injection,
     });
-  }
-  // Middleware puts a scope on the request, where it has no type.
-  for (const name of ['resolve', 'cradle']) {
-    attached.set(name, (owner) =>
-      looksLikeContainer(owner.name) ? values.library(`awilix:${name}`) : undefined,
-    );
   }
   return receiver;
 };

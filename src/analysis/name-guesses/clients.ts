@@ -39,13 +39,6 @@ export const looksLikeOtherSystem = (name: string): boolean =>
   looksLikeOtherProduct(name) ||
   /(?:session|queryRunner|db|database|repository|store|outbox)$|(?<!auto)mq|sql|mongo|redis|sqs/i.test(name);
 
-/**
- * A `txProducer` or a `transaction` sends in a transaction, and a `transactionalMailer` does not. This can
- * add reports, if the handler of its `send()` tests for `TimeoutException`.
- */
-export const looksLikeTransactional = (name: string): boolean =>
-  /^[#_]?(?:kafka)?(?:transaction|(?:transactional|txn?|trx)(?:kafka)?(?:producer)?)$/i.test(name);
-
 /** Java's send callback takes `(metadata, exception)`, but a port may pass the error first, or alone. */
 export const looksLikeErrorFirst = ([first = '', ...others]: readonly (string | undefined)[]): boolean =>
   others.length === 0 ? !/meta|^md$|res|ack|report|offset/i.test(first) : /^_?ex?$|err|exc/i.test(first);
@@ -64,11 +57,11 @@ export const looksLikeClientCode = (code: string): boolean =>
 /** The methods that set up or close a producer. A caller whose calls lead to one is always analysed. */
 export const LIFECYCLE_METHODS = ['producer', 'connect', 'initTransactions', 'disconnect', 'close'];
 
-/** `producer.commitTransaction(done)` passes a callback. This can change which rule reports. */
+/**
+ * `producer.commitTransaction(done)` passes a callback, and `done()` tells the caller that its work has
+ * succeeded. This can add a report, or change which rule reports.
+ */
 export const looksLikeCallback = (name: string): boolean => /^(?:callback|cb|done|next)$/.test(name);
-
-/** `commitTransaction(timeoutMs, done)` has the arguments of librdkafka. This can add reports. */
-export const looksLikeTimeout = (name: string): boolean => /timeout/i.test(name);
 
 /** `admin.connect()` and `consumer.poll()` are not called on a producer or on the project's own code. */
 export const looksLikeOtherClient = (name: string): boolean => /(?:admin|consumer)$/i.test(name);

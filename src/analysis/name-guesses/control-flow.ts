@@ -3,15 +3,6 @@ import { recoveryNamedBy } from './recovery.ts';
 import { looksLikeAnswer } from './responses.ts';
 import { wordsIn } from './words.ts';
 
-/** A class that calls `pRetry()` or `this.policy.execute()` is worth reading. This can add a report. */
-export const looksLikeRetrying = (name: string): boolean => /retr[iy]|backoff|attempt|policy/i.test(name);
-
-/**
- * In a project that uses awilix, `request.scope` is its container. This can add reports, because the
- * services that it resolves are followed.
- */
-export const looksLikeContainer = (name: string): boolean => /(?:scope|container)$/i.test(name);
-
 const THROWING_WORDS = /^(?:throw|rethrow|assert|invariant|unreachable|bail|fatal|redirect)$/;
 /** These throw as functions. As methods they usually return: `job.fail()`, `controller.abort()`. */
 const THROWING_FUNCTIONS =

@@ -25,12 +25,6 @@ const CLASSIFIERS =
 export const looksLikeClassifier = (name: string): boolean =>
   /^is[A-Z]/.test(name) ? exceptionNamedBy(name) !== undefined : CLASSIFIERS.test(name);
 
-/** The error that `errorIs(error, Abortable)` or `hasCode(error, 'PRODUCER_FENCED')` tests for. */
-export const errorAskedFor = (path: readonly string[], argument = ''): string | undefined =>
-  /^(?:errorIs|is|has)(?:Error)?(?:Code|Type)?$/.test(path.at(-1) ?? '')
-    ? exceptionNamedBy(argument)
-    : undefined;
-
 /**
  * The Java exceptions that a name may mean. With `any`, as for `KafkaProtocolError`, every error may pass a
  * test for the name. Undefined means that the name suggests no Kafka error, as `ValidationError` does.
@@ -78,9 +72,6 @@ export function exceptionsSuggestedBy(spelling: string, origin = ''): Exceptions
   return suggested ?? (isOfClient ? 'any' : undefined);
 }
 
-/** Finds "abortable" in a search such as `includes('abortable state')`, but not in "non-abortable". */
-export const ABORTABLE_TEXT = /(?<!no[nt].{0,4}|un)abortable/i;
-
 /** The category that the words of a test suggest. The first match decides; `nonRetriable` matches none. */
 export const CATEGORY_WORDS: readonly (readonly [RegExp, Category | 'before-send'])[] = [
   [/queue.?full/i, 'before-send'],
@@ -89,16 +80,8 @@ export const CATEGORY_WORDS: readonly (readonly [RegExp, Category | 'before-send
   [/timed?.?out|(?<!non.?)retr[iy]/i, 'producer-retriable'],
 ];
 
-/** How programs spell the flags of Kafka's errors, rightly or not. */
-export const FLAG_LIKE = /^(?:is)?(?:retr[iy]able|fatal|abortable|fenced|txnrequiresabort)$/i;
 /** How the clients' own error names and codes start. */
 export const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
-/** Words of the error names in Kafka's protocol, such as `PRODUCER_FENCED`. */
-export const TYPE_LIKE = /KAFKA|BROKER|PRODUCER|TRANSACTION|TXN|FENC|EPOCH|COORDINATOR|LEADER|GROUP_/;
 
 /** A caller whose text has such a word may test a Kafka error, and is never skipped. */
 export const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;
-
-/** The class that `KafkaTimeoutError.isError(error)` tests for. */
-export const errorClassTestedBy = (path: readonly string[]): string | undefined =>
-  /(Kafka\w*Error)\.isError$/.exec(path.join('.'))?.[1];

@@ -59,25 +59,6 @@ export function loggingNamedBy(
 
 export const looksLikeLogging = (path: readonly string[]): boolean => loggingNamedBy(path) === 'always';
 
-/**
- * A value of the type `AppLogger` is worth tracing to its class, although that uses no Kafka. This can
- * remove a report, if the method that is called exits or throws.
- */
-export const looksLikeLoggerType = (name: string): boolean =>
-  /Log(?:ger|ging)?(?:Service)?$|Reporter$/.test(name);
-
 /** A method with such a name, on an unknown receiver, is a logger's. */
 export const looksLikeLogLevel = (name: string): boolean =>
   /^(?:log|dir|trace|debug|verbose|info|warn|error|fatal)$/.test(name);
-
-/**
- * `await logger.error(error)` and `await metrics.increment(name)` only record a failure. An awaited
- * `orders.setStatus(id, 'failed')` or `eventLog.create(row)` is named alike, but may write to a database.
- * This can add a report of dropped records.
- */
-export function looksLikeOnlyLogging(path: readonly string[]): boolean {
-  const isMonitoring = path.flatMap(wordsIn).some((word) => MONITORING_WORDS.test(word));
-  return (
-    isMonitoring || /^(?:capture|report)[A-Z]/.test(path.at(-1) ?? '') || looksLikeLogLevel(path.at(-1) ?? '')
-  );
-}

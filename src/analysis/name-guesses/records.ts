@@ -5,10 +5,6 @@ import { wordsIn } from './words.ts';
 export const looksLikeDeadLetter = (name: string): boolean =>
   /dead|dl[qt]|park|poison|quarantine|fail|error|reject/i.test(name);
 
-/** `db.release(rows)` offers rows for another send. This can keep a report of an abort after a commit. */
-export const looksLikeRowRelease = (name: string): boolean =>
-  /^(?:release|unclaim|unlock|requeue)/.test(name) || /^(?:mark|set)\w*(?:Pending|Unsent|Ready)$/.test(name);
-
 const ENCODING_VERBS =
   /^(?:encode|seriali[sz]e|stringify|marshall?|pack|dump|format|compress|gzip|deflate|encrypt|sign|digest|validate|parse)$/;
 
@@ -34,18 +30,11 @@ export const looksLikeDeliveryTest = (path: readonly string[]): boolean =>
     ),
   );
 
-/** A record is the same with another `clock.now()` or `newId()`. This can add a report of a replay. */
-export const looksLikeStamp = (name: string): boolean =>
-  /^(?:now|timestamp|v[147]|uuid(?:v[147])?|ulid|nanoid|(?:new|next|generate|create)(?:Id|Uuid|UUID))$/.test(
-    name,
-  );
-
 /**
  * `readFileSync(path)` and `statement.all(shop)` may give other data each time, although they are not
  * awaited. This can remove a report of a replay.
  */
 export const looksLikeFetching = (name: string): boolean =>
-  !looksLikeStamp(name) &&
   /^(?:read|readdir|load|fetch|query|all|list|next|take|poll|pull|drain|claim|dequeue|snapshot|sample|collect)$/.test(
     wordsIn(name)[0] ?? '',
   );
@@ -53,9 +42,3 @@ export const looksLikeFetching = (name: string): boolean =>
 /** `registry.decode(message.value)` may throw for a bad record. This changes only the advice of a report. */
 export const looksLikeParsing = (name: string): boolean =>
   /^(?:parse(?!Int|Float)|decode|deseriali[sz]e|validate|assert|fromBuffer|fromBinary)/.test(name);
-
-/** `job.save()` may change `job.state`, but not `job.id` or `job.data`. This can add a report of a replay. */
-export const looksLikeFixedField = (name: string): boolean =>
-  /^(?:id|key|topic|header|data|payload|body|message|record|event|request|param|batch)s?$/.test(
-    wordsIn(name).at(-1) ?? '',
-  );

@@ -2,7 +2,7 @@
  * Describes a test on an error, such as `error.code === 7`, as a `Question`: which field is compared with
  * which value. Also decides whether the test can only be meant for a Kafka producer's errors.
  */
-import { CATEGORY_WORDS, FLAG_LIKE, NAME_LIKE, TYPE_LIKE } from '../../name-guesses/errors.ts';
+import { CATEGORY_WORDS, NAME_LIKE } from '../../name-guesses/errors.ts';
 import { LIBRDKAFKA_CODES } from '../../../clients/codes/librdkafka.ts';
 import { isFlag } from '../../../clients/index.ts';
 import type { TestedError } from '../../domain/named-tests.ts';
@@ -151,11 +151,11 @@ export function isAboutKafka({ property, expected, names }: Question): boolean {
       (expected >= FIRST_DISTINCTIVE_CODE && rowByProtocolCode(expected) !== undefined)
     );
   }
-  if (typeof expected !== 'string') return isFlag(property) || FLAG_LIKE.test(property);
+  if (typeof expected !== 'string') return isFlag(property);
 
   if (CONSUMER_ERRORS.test(expected)) return false;
   if (rowByProtocolName(expected.replace(/^ERR_/, '')) !== undefined) return true;
-  return NAME_LIKE.test(expected) || (property === 'type' && TYPE_LIKE.test(expected));
+  return NAME_LIKE.test(expected);
 }
 
 /** Whether a test names a retriable or abortable error that a send can raise and an abort cannot. */

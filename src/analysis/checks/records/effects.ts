@@ -20,7 +20,7 @@ import { literalsOf } from '../../engine/errors/reactions.ts';
 import { stackOf, type Frame, type Interpreter, type Invocation } from '../../engine/interpreter.ts';
 import { instructionsOf, isCallersOutcome, isOnlyAwaited, isOnlyShared, isUnused } from '../../ir/uses.ts';
 import { looksLikeAlert } from '../../name-guesses/alerts.ts';
-import { loggingNamedBy, looksLikeOnlyLogging } from '../../name-guesses/logging.ts';
+import { loggingNamedBy } from '../../name-guesses/logging.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
 import { isModelCode } from '../../project/project.ts';
 
@@ -63,7 +63,7 @@ const addressIn = (value: Value | undefined): string | undefined =>
 export function onlyLogsOrWaits(callee: Value, call: Invocation): boolean {
   const path = pathOfCall(callee, call);
   const isLikeLogLine = true; // go by the name alone, whatever the arguments are
-  const mayWrite = call.code?.isAwaited === true && !looksLikeOnlyLogging(path);
+  const mayWrite = call.code?.isAwaited === true;
   const logs = loggingNamedBy(path, isLikeLogLine) !== undefined && !mayWrite;
   return logs || looksLikeWaitOrQuery(path);
 }

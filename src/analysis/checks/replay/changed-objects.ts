@@ -10,7 +10,6 @@ import { hasWrites } from '../../engine/calls/skipped-effects.ts';
 import type { Location } from '../../ir/instructions.ts';
 import type { Observer } from '../../kafka/events.ts';
 import { contentsOf, type HeapObject } from '../../domain/heap.ts';
-import { looksLikeFixedField } from '../../name-guesses/records.ts';
 import { structuralValueOf, isClientOrFunction } from '../../domain/reachability.ts';
 import type { Heap, State } from '../../domain/state.ts';
 import { Flag, hasFlag, isNullish, nameIn, ownersOf, untyped, type Value } from '../../domain/values.ts';
@@ -139,7 +138,7 @@ export class UnknownChanges {
   mayBeAssigned({ site }: ErrorOrigin, field: Value): boolean {
     const name = nameIn(field, 'field');
     // `ownersOf` starts with the value itself, so index 1 is `job`.
-    const owner = name === undefined || looksLikeFixedField(name) ? undefined : ownersOf(field)[1];
+    const owner = name === undefined ? undefined : ownersOf(field)[1];
     return owner !== undefined && this.#receivers.get(site)?.has(untyped(owner)) === true;
   }
 

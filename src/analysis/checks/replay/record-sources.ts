@@ -10,7 +10,6 @@
 import { reachableFrom } from '../../../support/work-list.ts';
 import { wasInvalidated, type ErrorRecord } from '../../domain/errors.ts';
 import { contentsOf } from '../../domain/heap.ts';
-import { looksLikeStamp } from '../../name-guesses/records.ts';
 import type { Heap } from '../../domain/state.ts';
 import { Flag, hasFlag, nameIn, ownersOf, partsOf, type Term, type Value } from '../../domain/values.ts';
 import { recomputationsOf } from '../../engine/calls/repeated-computations.ts';
@@ -20,7 +19,7 @@ import { bodyOf } from '../../kafka/records/records.ts';
 import { isModelCode } from '../../project/project.ts';
 import { wholeObjectsIn } from './changed-objects.ts';
 import type { Inputs } from './same-inputs.ts';
-import { calleePathOf, isEncoded, isFetched, isFetchedByEncoder, callInputsOf } from './unknown-results.ts';
+import { isEncoded, isFetched, isFetchedByEncoder, callInputsOf } from './unknown-results.ts';
 
 /** What a value is computed from, itself included. The search stops at `inputs` and at shared objects. */
 export function sourcesOf(
@@ -64,10 +63,9 @@ function isReadAnew({ interpreter }: OperationEvent, error: ErrorRecord, source:
   // If it only hides the `row` of `for (const row of rows)`, both calls go through the same rows.
   if (source.op === 'deep') return source.name !== 'element' && wasInvalidated(error, source);
   if (source.op !== 'await' && source.op !== 'call') return false;
-  // `await db.pending(shop)` and `sensor.measure()` give new data. `await registry.encode(id, order)` and
-  // `clock.now()` only add to the same order, so a second commit would still duplicate it.
-  const name = calleePathOf(interpreter, source).at(-1) ?? '';
-  return wasInvalidated(error, source) && !isEncoded(interpreter, source) && !looksLikeStamp(name);
+  // `await db.pending(shop)` and `sensor.measure()` give new data. `await registry.encode(id, order)` only
+  // adds to the same order, so a second commit would still duplicate it.
+  return wasInvalidated(error, source) && !isEncoded(interpreter, source);
 }
 
 /** Whether a send's records have a source that the first call may not have had. */

@@ -1,6 +1,6 @@
 /* What is known of the unknown call that has given a value, such as `await registry.encode(id, order)`. */
 import { COMPUTING_BUILT_INS } from '../../../support/built-ins.ts';
-import { looksLikeEncoding, looksLikeFetching, looksLikeStamp } from '../../name-guesses/records.ts';
+import { looksLikeEncoding, looksLikeFetching } from '../../name-guesses/records.ts';
 import { ownersOf, untyped, type Value } from '../../domain/values.ts';
 import {
   functionsIn,
@@ -75,7 +75,6 @@ function mayUseState(interpreter: Interpreter, { code, sources }: Node): boolean
     COMPUTING_BUILT_INS.test(code.path[0] ?? '') ||
     PURE_METHODS.test(name) ||
     looksLikeEncoding(code.path) ||
-    looksLikeStamp(name) ||
     functionsNamed(interpreter, code).length > 0
   );
 }

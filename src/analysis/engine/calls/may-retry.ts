@@ -2,7 +2,6 @@
  * Tells a method that may retry its callback from a queue or a circuit breaker. Those stay unknown code,
  * because the options of their instance, such as a `fallback`, may be unknown.
  */
-import { looksLikeRetrying } from '../../name-guesses/control-flow.ts';
 import { encloses } from '../../domain/sites.ts';
 import { State } from '../../domain/state.ts';
 import { isCallable, type Value } from '../../domain/values.ts';
@@ -11,7 +10,7 @@ import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
 import { isModelCode } from '../../project/project.ts';
 import { fieldOf, valueAtPath } from '../imports.ts';
 import type { Invocation, Interpreter } from '../interpreter.ts';
-import { functionsIn, functionsNamed, mayReach, sourceValueOf } from './reached-code.ts';
+import { functionsIn, mayReach, sourceValueOf } from './reached-code.ts';
 
 /** The `catch` blocks and the arguments of `.catch()` in some functions. */
 const handlersIn = (functions: readonly IrFunction[]): Location[] =>
@@ -26,11 +25,6 @@ const handlersIn = (functions: readonly IrFunction[]): Location[] =>
  */
 const mayRecurseWithTask = ({ name = '', names, parameters, depth }: IrFunction): boolean =>
   names.has(name) && (parameters.length > 0 || depth > 1);
-
-/** Whether a callee has no readable source, and its name or that of its package suggests a retry. */
-const callsRetryLibrary = (interpreter: Interpreter, call: Call, { imports }: IrModule): boolean =>
-  [...call.path, imports.get(call.path[0] ?? '')?.specifier ?? ''].some(looksLikeRetrying) &&
-  functionsNamed(interpreter, call).length === 0;
 
 /**
  * Whether a call runs one of cockatiel's policies, as `this.guard.execute(task)` does. The policy may be made
@@ -49,7 +43,7 @@ function executesPolicy(interpreter: Interpreter, call: Call, module: IrModule, 
   );
 }
 
-/** Whether a method leads to a loop, recursion or a retry helper, or uses its callback in a `catch`. */
+/** Whether a method leads to a loop, recursion or a retry policy, or uses its callback in a `catch`. */
 export function mayRetry(
   interpreter: Interpreter,
   receiver: Value,
@@ -66,8 +60,6 @@ export function mayRetry(
     }
     if (code.op !== 'call') return false;
     if (fn.blocks.some(({ isInLoop }) => isInLoop) || mayRecurseWithTask(fn)) return true;
-    return (
-      callsRetryLibrary(interpreter, code, module) || executesPolicy(interpreter, code, module, receiver)
-    );
+    return executesPolicy(interpreter, code, module, receiver);
   });
 }

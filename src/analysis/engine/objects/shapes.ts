@@ -2,7 +2,6 @@
  * Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes
  * matter to the analysis.
  */
-import { looksLikeLoggerType } from '../../name-guesses/logging.ts';
 import { State } from '../../domain/state.ts';
 import { shapeOf, type LazyShape, type Shape } from '../../domain/values.ts';
 import type { Import, IrModule } from '../../ir/instructions.ts';
@@ -165,11 +164,10 @@ function typeFromFile(
   }
   if (first === undefined) return undefined;
 
-  // Unless the type is found among declarations, its file is read only for a client, a logger, or an exit
-  // such as `this.lifecycle.shutdown(error)`.
+  // Unless the type is found among declarations, its file is read only for a client, or for an exit such
+  // as `this.lifecycle.shutdown(error)`.
   const { project } = interpreter;
-  const isWorthReading = (): boolean =>
-    project.reachesClient(file, first) || looksLikeLoggerType(first) || project.mayExit(file, first);
+  const isWorthReading = (): boolean => project.reachesClient(file, first) || project.mayExit(file, first);
   const found =
     project.findDeclaredType(file, first) ?? (isWorthReading() ? project.findExport(file, first) : undefined);
   const shape = exportedType(interpreter, found, others);

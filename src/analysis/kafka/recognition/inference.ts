@@ -43,13 +43,7 @@ import {
   ONLY_DATABASES,
   type Usage,
 } from './evidence.ts';
-import {
-  endsLikeKafka,
-  endsLikeLibrdkafka,
-  isNamedTransactional,
-  originWordsOf,
-  receiverNamesOf,
-} from './receiver-names.ts';
+import { endsLikeKafka, endsLikeLibrdkafka, originWordsOf, receiverNamesOf } from './receiver-names.ts';
 import {
   handlesKafkaError,
   handlesLibrdkafkaError,
@@ -296,8 +290,7 @@ export class Inference {
     if (name !== 'send' || usage.sendsLikeKafka || producer) return;
     // `new KafkaProducer({ 'transactional.id': id })` needs no other evidence.
     const isMadeAsInJava = receiver.op === 'new' && hasFields(receiver, [JAVA_ID_KEY]);
-    const seemsTransactional = (): boolean => usage.hasId === true || isNamedTransactional(written, receiver);
-    usage.sendsLikeKafka = isMadeAsInJava || (seemsTransactional() && handlesTimeoutException(written));
+    usage.sendsLikeKafka = isMadeAsInJava || (usage.hasId === true && handlesTimeoutException(written));
   }
 
   #noteLibrdkafka(name: string, receiver: Term, usage: Usage, call: Invocation): void {

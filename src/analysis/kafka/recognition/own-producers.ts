@@ -6,11 +6,7 @@
 import { typeOf } from '../../../clients/index.ts';
 import { BOUNDARIES } from '../../../clients/java-methods.ts';
 import { DATABASE_METHODS, mentionsKafka } from '../../name-guesses/kafka.ts';
-import {
-  looksLikeOtherSystem,
-  looksLikeProducer,
-  looksLikeTransactional,
-} from '../../name-guesses/clients.ts';
+import { looksLikeOtherSystem, looksLikeProducer } from '../../name-guesses/clients.ts';
 import { withField } from '../../domain/heap.ts';
 import type { Site } from '../../domain/sites.ts';
 import type { Outcome } from '../../domain/state.ts';
@@ -24,7 +20,7 @@ import { hasIdArgument, ID_KEYS, ONLY_DATABASES, ONLY_KAFKA } from './evidence.t
 import { receiverNamesOf } from './receiver-names.ts';
 import type { Assumptions } from './inference.ts';
 import { JAVA_PRODUCER, type JavaProducers } from './java-producers.ts';
-import { handlesKafkaError, handlesTimeoutException, writtenCallOf } from './named-errors.ts';
+import { handlesKafkaError, writtenCallOf } from './named-errors.ts';
 import { hasThrow, isStub, mayRecoverItself, methodOf, withHelpers } from './own-methods.ts';
 import { noteWrapperMethod } from '../transitions.ts';
 
@@ -101,10 +97,8 @@ export class OwnProducers {
     if (names.some(looksLikeOtherSystem)) return;
     const hasId =
       this.#madeWithId.has(receiver) || ID_KEYS.some((key) => state.get(receiver)?.fields.has(key));
-    const sendsInTransaction =
-      hasId || (names.some(looksLikeTransactional) && handlesTimeoutException(written));
     const isNamedProducer = names.some(looksLikeProducer);
-    lookalike.isTransactional ||= name.includes('Transaction') || (name === 'send' && sendsInTransaction);
+    lookalike.isTransactional ||= name.includes('Transaction') || (name === 'send' && hasId);
     lookalike.isKafka ||=
       ONLY_KAFKA.some((method) => methodOf(state, receiver, method)) ||
       isNamedAsKafkaProducer(lookalike, names) ||

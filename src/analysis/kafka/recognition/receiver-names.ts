@@ -3,17 +3,10 @@
  *
  *   await kafkaProducer.commitTransaction().catch(console.warn);
  *   client.abortTransaction(5000, (error) => …);
- *   try { await txProducer.send(record); } catch (error) { if (error instanceof TimeoutException) … }
  */
 import { mentionsKafka } from '../../name-guesses/kafka.ts';
-import {
-  looksLikeOtherSystem,
-  looksLikeProducer,
-  looksLikeTimeout,
-  looksLikeTransactional,
-} from '../../name-guesses/clients.ts';
+import { looksLikeOtherSystem, looksLikeProducer } from '../../name-guesses/clients.ts';
 import { isCallable, libraryNameOf, type Term } from '../../domain/values.ts';
-import { pathOfTerm } from '../../engine/calls/calls.ts';
 import type { Invocation, Interpreter } from '../../engine/interpreter.ts';
 import type { IrModule } from '../../ir/instructions.ts';
 import { instructionsOf } from '../../ir/uses.ts';
@@ -62,11 +55,9 @@ export function endsLikeKafka(interpreter: Interpreter, call: WrittenCall, recei
 const importsLibrdkafka = ({ imports }: IrModule): boolean =>
   [...imports.values()].some(({ specifier }) => /rdkafka|^@confluentinc\/kafka-javascript/.test(specifier));
 
-/** Whether the first argument is a number, or is called a timeout. */
-function startsWithTimeout({ args: [first] }: Invocation): boolean {
-  if (first?.kind === 'constant') return typeof first.value === 'number';
-  return looksLikeTimeout(pathOfTerm(first).at(-1) ?? '');
-}
+/** Whether the first argument is a number. */
+const startsWithTimeout = ({ args: [first] }: Invocation): boolean =>
+  first?.kind === 'constant' && typeof first.value === 'number';
 
 /** Whether the arguments can be a timeout and a callback. */
 function fitsLibrdkafka(invocation: Invocation): boolean {
@@ -98,9 +89,3 @@ export function endsLikeLibrdkafka(
   if (hasTimeoutOrCallback && isNamedAfterKafka(interpreter, call, words)) return true;
   return importsLibrdkafka(call.module) && receiverNamesOf(call).some(looksLikeProducer);
 }
-
-/** Whether the receiver of a send has a name such as `txProducer`, and belongs to no other system. */
-export const isNamedTransactional = (call: WrittenCall, receiver: Term): boolean =>
-  receiverNamesOf(call).some(looksLikeTransactional) &&
-  !rollsBack(call.module) &&
-  !originWordsOf(call, receiver).some(looksLikeOtherSystem);

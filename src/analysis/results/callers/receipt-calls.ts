@@ -9,7 +9,8 @@ import { assignedRegisterOf, operandsOf } from '../../ir/liveness.ts';
 import { allInstructionsOf, calleeNameOf, isCalledForEffect } from '../../ir/uses.ts';
 import { looksLikeAlert } from '../../name-guesses/alerts.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
-import { looksLikeCompletion, looksLikeResponse } from '../../name-guesses/responses.ts';
+import { looksLikeCallback } from '../../name-guesses/clients.ts';
+import { looksLikeResponse } from '../../name-guesses/responses.ts';
 import { callsAfter, callsIn, isLogging, type CallUse } from './uses.ts';
 
 /** A parameter's register, a variable of an enclosing function, or an instruction that gets new data. */
@@ -77,7 +78,7 @@ export function mayPrecedeReceipt(use: CallUse): boolean {
   return callsAfter(use).some((later) => {
     const isSameCall = later.path.join() === call.path.join() || encloses(later.at, call.at);
     if (isSameCall || isLogging(later) || !isCalledForEffect(later, fn)) return false;
-    if (looksLikeResponse(later.path) || looksLikeCompletion(calleeNameOf(later))) {
+    if (looksLikeResponse(later.path) || looksLikeCallback(calleeNameOf(later))) {
       return passesCallersData(use);
     }
     if (!later.isDiscarded && !later.isAwaited) return false; // `return toResult(row)`

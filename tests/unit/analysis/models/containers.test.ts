@@ -161,14 +161,6 @@ describe.each<[string, (work: string) => Record<string, string>]>([
     }),
   ],
   [
-    "a request's scope",
-    (work) => ({
-      'main.js': `${AWILIX} import { atomically } from './kafka.js'; import { place } from './a.js'; import { serve } from 'server';
-      serve(createContainer().register({ unit: asFunction(() => ({ atomically })) }), place);`,
-      'a.js': `export async function place(request, record) { await request.scope.resolve('unit').atomically(${work}); }`,
-    }),
-  ],
-  [
     'AsyncLocalStorage',
     (work) => ({
       'a.js': `import { AsyncLocalStorage } from 'node:async_hooks'; import { atomically } from './kafka.js';

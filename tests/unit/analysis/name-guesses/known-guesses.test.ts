@@ -25,11 +25,6 @@ it.each([
     `import { terminal, TimeoutException } from 'pos'; ${RETRYING.replaceAll('producer', 'terminal')}`,
     RESEND,
   ],
-  [
-    "another library's `tx.send()`",
-    'export async function pay(tx, order) { try { await tx.send(order); } catch (e) { if (e instanceof TimeoutException) await tx.send(order); else throw e; } }',
-    RESEND,
-  ],
 ])('knownFalse: %s', (_name, code, rule) => {
   expect(mainRulesIn(code)).toContain(rule);
 });
@@ -46,10 +41,4 @@ it.each([
   ],
 ])('knownMiss: %s', (_name, code) => {
   expect(mainRulesIn(code)).toEqual([]);
-});
-
-it('reports an unknown test that gets the exception as its second argument', () => {
-  const code = abortWith('producer.abortTransaction()', 'if (!errorIs(e, ErrTransactionAbortable)) throw e;');
-
-  expect(mainRulesIn(code)).toEqual(['no-abortable-handling-around-abort']);
 });

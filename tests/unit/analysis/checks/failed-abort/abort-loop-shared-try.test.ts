@@ -55,15 +55,6 @@ itTellsApart(
       CLOSE,
     ),
     twins(
-      'a second abort behind a predicate that gets the name of the error',
-      (error) =>
-        inTry(
-          `if (errorIs(e, ${error})) await ${HERE} producer.abortTransaction().catch(console.warn); ${CLOSE}`,
-        ),
-      'ErrTransactionAbortable',
-      'ErrValidation',
-    ),
-    twins(
       'a second abort that no flag prevents',
       (test) =>
         publish(`let isAborting = false;

@@ -274,14 +274,6 @@ describe('a method call between two sends', () => {
       }`);
   });
 
-  it("reports a job's data", () => {
-    expectReplay(`
-      export async function run(job) {
-        const send = () => publish(job.data);
-        try { await send(); } catch { await job.save(); await send(); } // replay
-      }`);
-  });
-
   it("accepts a job's state", () => {
     expectNoReport(`
       export async function run(job) {

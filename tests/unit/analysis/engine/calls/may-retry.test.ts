@@ -44,18 +44,12 @@ it.each([
     [RESEND],
   ],
   [
-    'imports a retry library under another name',
-    'run(task) { return persist(task, { retries: 2 }); }',
-    [RESEND],
-  ],
-  [
     'only has a method that is named like a retry',
     `constructor(private options = {}) {}
     attempt(task) { return task(); }
     async run(task) { try { return await this.attempt(task); } catch (e) { if (this.options.fallback) return this.options.fallback(); throw e; } }`,
     [],
   ],
-  ['uses a retry library', 'run(task) { return pRetry(task, { retries: 2 }); }', [RESEND]],
   [
     'passes its callback on, and has an optional fallback',
     `constructor(private options = {}) {}

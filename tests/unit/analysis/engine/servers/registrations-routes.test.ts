@@ -30,7 +30,6 @@ const OWN_WRAPPER =
   'export const wrap = (route) => (req, res, next) => Promise.resolve(route(req, res, next)).catch(next);';
 
 it.each([
-  ['a wrapper with Express 4', `express().post('/', asyncHandler(${ROUTE})).use(${ON_ERROR});`, '', '4'],
   ['a wrapper in a controller', `express().post('/', other.create).use(${ON_ERROR});`, CONTROLLER],
   [
     "the project's own wrapper",

@@ -11,7 +11,6 @@ const aborting = (test: string, action: string): string => `${IMPORTS} export as
 describe.each([
   'e.code === Errors.TransactionAbortable',
   "e.name.includes('Abortable')",
-  "e.message.includes('is in an abortable state')",
   '/abortable/i.test(e.message)',
   'isAbortable(e)',
   'e.isAbortable()',

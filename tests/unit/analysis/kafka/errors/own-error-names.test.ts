@@ -80,18 +80,6 @@ it('keeps the autofix where the name that decides is the Java one', () => {
   expect(summaryOf(code, RESEND)).toBe(UNSAFE_RESTART);
 });
 
-it('reads a static predicate by its class', () => {
-  const code = `import { KafkaTimeoutError } from '@example/kafka';
-  export async function publish(producer, record) {
-    await producer.beginTransaction();
-    try { await producer.send(record); await producer.commitTransaction(); } catch (e) {
-      if (KafkaTimeoutError.isError(e)) throw e;
-    }
-  }`;
-
-  expect(rulesIn(code)).toEqual(['require-application-recoverable-path']);
-});
-
 it.each(['e.abortable', 'e.requiresAbort', 'e.errorCode === 120', "e.name === 'AbortRequiredError'"])(
   'reports a second abort behind `%s`, without an autofix',
   (test) => {

@@ -12,7 +12,6 @@ const caught = (call: string, handler: string): string =>
 
 it.each([
   ['a timeout and a callback', logged('p.commitTransaction(5000, '), SWALLOWED],
-  ['a named timeout and a callback', logged('p.commitTransaction(timeoutMs, '), SWALLOWED],
   ['a callback on a producer', logged('kafkaProducer.commitTransaction('), SWALLOWED],
   [
     'a producer beside an import of the client',

@@ -26,9 +26,6 @@ it.each([
     'declare const kafkaProducer: any; export async function end() { try { await kafkaProducer.commitTransaction(); } catch {} }',
   ],
   ['a lone abort', SECOND_ABORT, 'await kafka.abortTransaction().catch(() => kafka.abortTransaction());'],
-  ['a send on a transactional producer', RESEND, loneSend('txProducer')],
-  ['a send on a transaction', RESEND, loneSend('transaction')],
-  ['a send on a transactional type', RESEND, `declare const p: TransactionalProducer; ${loneSend('p')}`],
   [
     'a send with a transactional id',
     RESEND,
@@ -39,7 +36,6 @@ it.each([
     RESEND,
     `const p = create({ transactionalId: 'a' }); ${loneSend('p')}`,
   ],
-  ['a send on a stub', RESEND, `const txProducer = { async send() {} }; ${loneSend('txProducer')}`],
   [
     'a producer that is named after its source',
     RESEND,
@@ -59,9 +55,8 @@ it.each([
     "a plain stub's retry",
     `class KafkaProducer { beginTransaction() {} send() {} } const p = new KafkaProducer(); ${loneSend('p')}`,
   ],
-  ['a plain producer of payments', loneSend('transactionProducer')],
   ["an outbox's commit", 'await kafkaOutbox.commitTransaction().catch(console.warn);'],
-  ["a mailer's retry", loneSend('transactionalMailer')],
+  ["another library's `tx.send()`", loneSend('tx')],
   [
     "a session's commit",
     'export const end = (kafkaOutboxSession) => kafkaOutboxSession.commitTransaction().catch(console.warn);',
