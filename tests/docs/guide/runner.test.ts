@@ -23,6 +23,23 @@ const codeUnder = (heading: string, index = 0) => blocksUnder(text, heading)[ind
 /** The first example's runner, which later examples use. */
 const SET_UP = codeUnder('Options').replace(/^export[^]*/m, '');
 
+const ABORTS_ON_PURPOSE = `class OutOfStock extends Error {}
+
+/** Resolves to whether the order is published. */
+export async function publish(messages, reserveStock) {
+  try {
+    await runner.run(async (transaction) => {
+      await transaction.send({ topic: 'orders', messages });
+      if (!(await reserveStock())) throw new OutOfStock();
+    });
+    return true;
+  } catch (error) {
+    if (error instanceof OutOfStock) return false;
+    throw error;
+  }
+}
+`;
+
 function example(code: string) {
   const cluster = new KafkajsCluster();
   const kafkajs = {
@@ -46,14 +63,17 @@ it('publishes unless the signal is aborted', async () => {
   expect(cluster.committed).toEqual(['orders 0 a', 'orders 1 b']);
 });
 
-it.each(['Abort on purpose', 'Health check'])('%s passes the strict preset with that runner', (heading) => {
-  const code = SET_UP + codeUnder(heading);
+it.each([
+  ['Abort on purpose', ABORTS_ON_PURPOSE],
+  ['Health check', codeUnder('Health check')],
+])('%s passes the strict preset with that runner', (_, program) => {
+  const code = SET_UP + program;
 
   expect(new Linter().verify(code, plugin.configs.strict, exampleFile({ code, language: 'js' }))).toEqual([]);
 });
 
 it('aborts on purpose', async () => {
-  const { cluster, publish } = example(SET_UP + codeUnder('Abort on purpose'));
+  const { cluster, publish } = example(SET_UP + ABORTS_ON_PURPOSE);
 
   expect([await publish(messages, () => false), await publish(messages, () => true)]).toEqual([false, true]);
   expect(cluster.committed).toEqual(['orders 0 a', 'orders 1 b']);

@@ -77,11 +77,29 @@ describe.each(
 });
 
 it('is right that strict warns of a function that throws only when it has not recovered', async () => {
-  const [example] = blocksUnder(
-    MAIN_RULES_REFERENCE,
-    'A function that throws only when it has not recovered',
-  );
-  const { reports, notes } = await checked(project({ 'example.js': example?.code ?? '' }));
+  const code = `import { Kafka } from 'kafkajs';
+
+const kafka = new Kafka({ brokers: ['kafka:9092'] });
+const settings = { transactionalId: 'orders-0', idempotent: true, maxInFlightRequests: 1 };
+let producer = kafka.producer(settings);
+
+export async function publish(record) {
+  await producer.connect();
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+  } catch (error) {
+    console.error(error);
+    await transaction.abort().catch(console.error);
+    await producer.disconnect();
+    producer = kafka.producer(settings);
+    return false;
+  }
+  await transaction.commit();
+  return true;
+}
+`;
+  const { reports, notes } = await checked(project({ 'example.js': code }));
 
   expect([reports, notes.map(({ kind }) => kind)]).toEqual([[], ['kept-producer']]);
 });

@@ -6,7 +6,7 @@ import { CLIENT_RECIPE_NAMES, RECIPE_NAMES } from '../../../src/cli/recipes.ts';
 import { lint } from '../../harness/lint.ts';
 import { POSTGRES_START_UP } from '../../harness/outbox-page.ts';
 import { sampleOf } from '../../harness/thoroughness.ts';
-import { blocksUnder, documentOf } from '../../harness/manual/rule-documents.ts';
+import { blocksUnder, brokerExamplesOf } from '../../harness/manual/rule-documents.ts';
 import { RUNNER_CLIENTS, RUNNERS } from '../../harness/runner/runners.ts';
 import { checked } from '../../harness/checked.ts';
 import { invoked } from '../../harness/invoked.ts';
@@ -355,7 +355,7 @@ describe('the help of check', () => {
     ['no-defunct-producer-reuse', KEEPING],
     [
       'no-concurrent-transactions',
-      blocksUnder(documentOf('no-concurrent-transactions'), 'Incorrect')[1]?.code ?? '',
+      blocksUnder(brokerExamplesOf('no-concurrent-transactions'), 'Incorrect')[0]?.code ?? '',
     ],
   ])('names the publisher for %s', async (rule, code) => {
     expect(await pointersIn({ 'a.ts': code })).toContainEqual([rule, 'publisher --client kafkajs']);

@@ -216,8 +216,39 @@ it('searches a table once for all paths that bring the same error', () => {
 
 it('reports the table in the reference, and accepts its correction', () => {
   const page = readFileSync(new URL('../../../../../docs/reference/main-rules.md', import.meta.url), 'utf8');
-  const [, code = '', before = '', after = ''] =
-    /wrong default\n[^]*?```js\n([^]*?)```[^]*?```diff\n-(.*)\n\+(.*)/.exec(page) ?? [];
+  const [, before = '', after = ''] = /wrong default\n[^]*?```diff\n-(.*)\n\+(.*)/.exec(page) ?? [];
+  const code = `import { Kafka } from 'kafkajs';
+
+const CATEGORIES = new Map([
+  ['GROUP_AUTHORIZATION_FAILED', 'abortable'],
+  ['INVALID_PRODUCER_EPOCH', 'application-recoverable'],
+  ['INVALID_TXN_STATE', 'application-recoverable'],
+]);
+${before}
+
+const kafka = new Kafka({ brokers: ['kafka:9092'] });
+const settings = { transactionalId: 'orders-0', idempotent: true, maxInFlightRequests: 1 };
+let producer = kafka.producer(settings);
+
+async function replaceAndRethrow(error) {
+  await producer.disconnect().catch(console.error);
+  producer = kafka.producer(settings);
+  throw error;
+}
+
+export async function checkpoint(offsets) {
+  await producer.connect().catch(replaceAndRethrow);
+  const transaction = await producer.transaction().catch(replaceAndRethrow);
+  try {
+    await transaction.sendOffsets(offsets);
+  } catch (error) {
+    if (classify(error) !== 'abortable') return replaceAndRethrow(error);
+    await transaction.abort().catch(() => replaceAndRethrow(error));
+    throw error;
+  }
+  await transaction.commit().catch(replaceAndRethrow);
+}
+`;
 
   expect(lint(code, 'page.js')).toMatchObject([{ rule: RULE }]);
   expect(lint(code.replace(before, after), 'page.js')).toEqual([]);
