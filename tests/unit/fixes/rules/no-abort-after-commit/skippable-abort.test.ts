@@ -143,7 +143,12 @@ it('keeps calling a helper that counts the failure before it aborts', () => {
 });
 
 it('gives each new setting a line where the others have one', () => {
-  const code = kafkajs(MENDED).replace(/\{ transactionalId.*?\}/, "{\n  transactionalId: 'orders',\n}");
+  const code = `import { Producer } from '@platformatic/kafka';
+const producer = new Producer({
+  transactionalId: 'orders',
+  idempotent: true,
+});
+export const begin = () => producer.beginTransaction();`;
 
-  expect(offersIn(code)[0]?.output).toContain("'orders',\n  idempotent: true,\n  maxInFlightRequests: 1,\n}");
+  expect(offersIn(code)[0]?.output).toContain('true,\n  producerId: -1n,\n  producerEpoch: -1,\n}');
 });
