@@ -9,7 +9,6 @@ import { functionsIn } from '../../../engine/calls/reached-code.ts';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.ts';
 import { isArgument } from '../../../engine/entry-points/invoke.ts';
 import { STOPPED } from '../../../engine/entry-points/second-call.ts';
-import { survivesRejections } from '../../../engine/errors/unhandled-rejections.ts';
 import type { Exit, Interpreter, Invocation } from '../../../engine/interpreter.ts';
 import type { IrFunction } from '../../../ir/instructions.ts';
 import type { Creation, Observer, OperationEvent } from '../../../kafka/events.ts';
@@ -56,7 +55,7 @@ export class Lifetimes implements Observer {
    * Whether the entry point may run again after this exit. A producer that was passed as an argument is the
    * caller's responsibility, and does not count. A `side` exit ends only a listener, not the entry point.
    */
-  mayRunAgain({ kind, entry, state, site, isRejection }: Exit, { producer }: ErrorRecord): boolean {
+  mayRunAgain({ kind, entry, state, site }: Exit, { producer }: ErrorRecord): boolean {
     const { isResultDiscarded, repeats, runsOnce } = behaviourOf(entry);
     // The path is marked STOPPED if it has called `server.close()`, `clearInterval()` or the like.
     if (kind === 'exit' || kind === 'side' || runsOnce || state.marks & STOPPED) return false;
@@ -64,8 +63,7 @@ export class Lifetimes implements Observer {
     // Nothing catches the throw in `setInterval(async () => { throw error; })`, so it ends the process.
     // The same holds for a route whose server catches no rejections, and so repeats it only `after-return`.
     const isCrash = kind === 'throw' && (isResultDiscarded ?? repeats === 'after-return');
-    if (isCrash && !(isRejection && survivesRejections(this.interpreter))) return false;
-    return !isArgument(producer, site);
+    return !isCrash && !isArgument(producer, site);
   }
 
   /**
