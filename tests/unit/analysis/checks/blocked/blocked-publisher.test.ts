@@ -175,6 +175,26 @@ ${ROUTE}`;
   ]);
 });
 
+it("reports a base class's cached promise once, however many methods await it", () => {
+  const project = new TestProject({
+    'base.js': `export class Connectable {
+      ready() { this.promise ??= this.connectOnce(); return this.promise; }
+      async connectOnce() { await this.connect(); }
+    }`,
+    'bus.js': `${KAFKAJS} ${IMPORTS} import { Connectable } from './base.js';
+      class Bus extends Connectable {
+        async connect() { this.producer = make(); await this.producer.connect(); }
+        async publish(messages) { await this.ready(); await this.#transact(messages); }
+        async publishOne(message) { await this.ready(); await this.#transact([message]); }
+        async #transact(messages) { try { ${transaction(undefined, 'this.producer')} } catch { process.exit(1); } }
+      }
+      const bus = new Bus();
+      express().post('/all', (request) => bus.publish(request.body)).post('/one', (request) => bus.publishOne(request.body));`,
+  });
+
+  expect(project.lint('bus.js').filter((rule) => rule === RULE)).toEqual([RULE]);
+});
+
 // knownMiss: a library's mutex has no model, so the second call is not seen to wait.
 it.fails('reports a lock that a failure does not release', () => {
   const code = `${PUBLISHER} ${IMPORTS} import { Mutex } from 'async-mutex';
