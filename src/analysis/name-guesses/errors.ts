@@ -25,6 +25,12 @@ const CLASSIFIERS =
 export const looksLikeClassifier = (name: string): boolean =>
   /^is[A-Z]/.test(name) ? exceptionNamedBy(name) !== undefined : CLASSIFIERS.test(name);
 
+/** The error that `errorIs(error, Abortable)` or `hasCode(error, 'PRODUCER_FENCED')` tests for. */
+export const errorAskedFor = (path: readonly string[], argument = ''): string | undefined =>
+  /^(?:errorIs|is|has)(?:Error)?(?:Code|Type)?$/.test(path.at(-1) ?? '')
+    ? exceptionNamedBy(argument)
+    : undefined;
+
 /**
  * The Java exceptions that a name may mean. With `any`, as for `KafkaProtocolError`, every error may pass a
  * test for the name. Undefined means that the name suggests no Kafka error, as `ValidationError` does.

@@ -5,6 +5,10 @@ import { wordsIn } from './words.ts';
 export const looksLikeDeadLetter = (name: string): boolean =>
   /dead|dl[qt]|park|poison|quarantine|fail|error|reject/i.test(name);
 
+/** `db.release(rows)` offers rows for another send. This can keep a report of an abort after a commit. */
+export const looksLikeRowRelease = (name: string): boolean =>
+  /^(?:release|unclaim|unlock|requeue)/.test(name) || /^(?:mark|set)\w*(?:Pending|Unsent|Ready)$/.test(name);
+
 const ENCODING_VERBS =
   /^(?:encode|seriali[sz]e|stringify|marshall?|pack|dump|format|compress|gzip|deflate|encrypt|sign|digest|validate|parse)$/;
 

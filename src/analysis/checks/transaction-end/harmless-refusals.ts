@@ -8,8 +8,10 @@
 import { profileOf } from '../../../clients/index.ts';
 import { variantsOf, type ErrorOrigin, type ErrorRecord, type Reaction } from '../../domain/errors.ts';
 import { isWithin } from '../../domain/sites.ts';
+import { fieldNameOf } from '../../domain/values.ts';
 import { overlap } from '../../domain/variants.ts';
 import { timeoutVariants } from '../../kafka/errors/effects.ts';
+import { looksLikeRowRelease } from '../../name-guesses/records.ts';
 import type { CheckContext } from '../check.ts';
 import { surfacedAtExit } from '../queries/exits.ts';
 import { isBefore } from '../queries/report-sites.ts';
@@ -33,6 +35,7 @@ function needsAbort(error: ErrorRecord): boolean {
 
 /**
  * Whether a handler treats the records as unsent, whether or not its abort is refused:
+ *   await tx.abort().catch(giveUp); await db.release(rows);
  *   try { await tx.abort(); } finally { await db.update(rows, 'ready'); }
  */
 function releasesRows({ fates }: CheckContext, refusal: Refusal): boolean {
@@ -45,7 +48,8 @@ function releasesRows({ fates }: CheckContext, refusal: Refusal): boolean {
     // A call that gets the error records the failure, and `client.release()` gets no rows.
     if (kind !== 'call' || !callee || value?.taint !== 0 || !isWithin(site, handler)) return false;
     if (fates.refusals.isAlsoAfterSuccess(refusal, effect) === false) return false;
-    return isBefore(abort, site) && !isGuarded(abortError);
+    const isInFinally = isBefore(abort, site) && !isGuarded(abortError);
+    return isInFinally || looksLikeRowRelease(fieldNameOf(callee) ?? '');
   };
   return fates.effectsOf(origin).some(isRelease);
 }

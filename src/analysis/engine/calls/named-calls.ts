@@ -1,5 +1,6 @@
 /* Unknown calls in an error handler that are judged by their names: they test, record or recover. */
-import { looksLikeClassifier } from '../../name-guesses/errors.ts';
+import { wordOf } from '../../domain/named-tests.ts';
+import { errorAskedFor, looksLikeClassifier } from '../../name-guesses/errors.ts';
 import { loggingNamedBy } from '../../name-guesses/logging.ts';
 import { recoveryNamedBy } from '../../name-guesses/recovery.ts';
 import { isErrorPath, isCallable, constantTextOf, type Term, type Value } from '../../domain/values.ts';
@@ -14,9 +15,11 @@ export function verdictOf(
   path: readonly string[],
 ): Term | undefined {
   // Without arguments, the receiver is tested, as in `error.isAbortable()`.
-  const [error = call.receiver, otherArgument] = call.args;
-  const name = path.at(-1) ?? '';
-  const isClassifier = !otherArgument && looksLikeClassifier(name);
+  const [error = call.receiver, errorKind] = call.args;
+  // `errorIs(error, Abortable)` asks what `isAbortable(error)` does.
+  const askedKind = errorKind && errorAskedFor(path, wordOf(errorKind));
+  const name = askedKind ? `is${askedKind}` : (path.at(-1) ?? '');
+  const isClassifier = askedKind !== undefined || (!errorKind && looksLikeClassifier(name));
   if (!isErrorPath(error) || call.code?.isDiscarded || !isClassifier) return undefined;
   const verdict = interpreter.values.term('verdict', [error, callee], { name });
   interpreter.events.tested(call.state, verdict, call.site, false);

@@ -30,6 +30,7 @@ it.each([
   'await tx.abort().catch(() => {}); onDone(rows); throw error;',
   'await tx.abort(); throw error;',
   'try { await tx.abort(); } finally { await producer.disconnect(); } throw error;',
+  'await tx.abort().catch(onFatal); await db.release(rows); throw error;',
 ])('reports a refusal that is ignored, hides the commit, or releases the rows: %s', (handler) => {
   expect(rulesIn(relay(handler))).toContain(RULE);
 });
