@@ -9,12 +9,11 @@ import { lastNameOf } from '../../support/syntax/static-name.ts';
 import { recoveryAdvice } from './recovery-advice.ts';
 import type { Advice } from './remedies.ts';
 
-const STOP = 'leave the loop, so that the failed records are read again';
 /** A commit that has failed may still have succeeded. */
 const IN_DOUBT = '(readers must skip duplicates)';
 
 /** What to do after a failure, in the function that has the receipt. */
-function insteadOf({ kind, name }: ReceiptOfFinding): string {
+function insteadOf({ kind, name }: ReceiptOfFinding, stop: string): string {
   switch (kind) {
     case 'response':
       return 'respond with an error status instead';
@@ -23,7 +22,7 @@ function insteadOf({ kind, name }: ReceiptOfFinding): string {
     case 'callback':
       return `call \`${name}()\` with an error instead`;
     case 'position':
-      return `do not call \`${name}()\`, and ${STOP}`;
+      return `do not call \`${name}()\`, and ${stop}`;
     default:
       return name === 'ack'
         ? 'do not call `ack()`: nack the message, so that it is delivered again'
@@ -41,7 +40,11 @@ export function receiptAdvice(finding: Finding): Advice {
     return 'Read the results, and confirm the records only up to the first promise that was rejected.';
   }
 
-  const sentences = [`After a failure, ${detail === 'passed' ? STOP : insteadOf(receipt)} ${IN_DOUBT}.`];
+  const loop = enclosingLoop(node);
+  const stop = `${loop ? 'leave the loop' : 'stop before any later records'}, so that the failed records are read again`;
+  const sentences = [
+    `After a failure, ${detail === 'passed' ? stop : insteadOf(receipt, stop)} ${IN_DOUBT}.`,
+  ];
   // Neither a `break` nor a rethrow skips a `finally`.
   const finalizer = node.parent?.type === T.TryStatement ? node.parent.finalizer : null;
   if (finalizer && related && contains(finalizer, related)) {
@@ -51,7 +54,6 @@ export function receiptAdvice(finding: Finding): Advice {
     sentences.push('End the handler with `return false`, and test for that in the caller.');
   }
   // The one receipt after a loop is also for its earlier iterations, whose records are committed.
-  const loop = enclosingLoop(node);
   if (loop && !(related && contains(loop, related))) {
     sentences.push('Use one transaction for the whole loop, or a retry sends its earlier records again.');
   }

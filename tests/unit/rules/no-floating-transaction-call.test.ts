@@ -288,7 +288,7 @@ export async function publish(batches) {
         {
           messageId: 'beforeEnd',
           message:
-            'The promise from `send()` (line 5) can still be pending at the commit on line 7, so a failure is noticed too late. Use a `for...of` loop instead, and await each call before committing.',
+            'The promise from `send()` (line 5) can still be pending at the commit on line 7, so a failure is noticed too late. Use a `for...of` loop instead (`for await` for a stream), and await each call before committing.',
           line: 4,
           column: 3,
           endLine: 6,
@@ -325,7 +325,7 @@ export async function publish(batches) {
         {
           messageId: 'beforeEnd',
           message:
-            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Use a `for...of` loop instead, and await each call before committing.',
+            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Use a `for...of` loop instead (`for await` for a stream), and await each call before committing.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -465,7 +465,8 @@ export function open() {
 // "Await it" is no help where an `await` would not wait for the call.
 
 const CALLBACK = "async (value) => { await tx.send({ topic: 't', messages: [{ value }] }); }";
-const LOOP = 'Use a `for...of` loop instead, and await each call before committing.';
+const LOOP =
+  'Use a `for...of` loop instead (`for await` for a stream), and await each call before committing.';
 
 it.each([
   [`await values.map(${CALLBACK});`, LOOP],

@@ -136,7 +136,7 @@ describe('a relay', () => {
   it('is told the receipt, and gets no fix', () => {
     expect(messageTextsOf(relay(LOG))).toEqual([
       expect.stringMatching(
-        /^After this handler gets an error from .*, `markSent\(\)` on line 17 runs as if the records were committed\. After a failure, do not call `markSent\(\)`, so that the records are read again \(readers must skip duplicates\)\.$/,
+        /^After this handler gets an error from `commit\(\)` \(line 8\), `markSent\(\)` on line 17 runs as if the records were committed\. After a failure, do not call `markSent\(\)`, so that the records are read again \(readers must skip duplicates\)\.$/,
       ),
     ]);
     expect(fixesAndSuggestionsOf(relay(LOG))).toEqual([]);
@@ -243,7 +243,7 @@ export async function ship(row) {
     [callback, 'After a failure, call `callback()` with an error instead (readers must skip duplicates).'],
     [
       attempts,
-      'After a failure, do not call `saveCursor()`, and leave the loop, so that the failed records are read again (readers must skip duplicates).',
+      'After a failure, do not call `saveCursor()`, and stop before any later records, so that the failed records are read again (readers must skip duplicates).',
     ],
   ])('get a help for their entry point (%#)', (program, text) => {
     expect(messageTextsOf(program(LOG)).map((message) => message.slice(-text.length))).toEqual([text]);

@@ -36,6 +36,6 @@ itTellsApart('require-transaction-end', [
 
 it('asks to leave the loop', () => {
   expect(messageTextsOf(withHandler(LOG))).toEqual([
-    'This handler drops errors from `send()` (line 8), so `saveCursor()` on line 16 moves past the failed records in the next iteration. After a failure, leave the loop, so that the failed records are read again (readers must skip duplicates).',
+    'This handler drops errors from `commit()` (line 8), so `saveCursor()` on line 16 moves past the failed records in the next iteration. After a failure, leave the loop, so that the failed records are read again (readers must skip duplicates).',
   ]);
 });
