@@ -17,7 +17,6 @@ const MISSED = new Set([
   'payout-worker',
   'renewal-scheduler',
   'roster-sync',
-  'shipment-sqs-bridge',
   'ticket-gateway',
 ]);
 /** These are labelled correct, but their Platformatic producers lack `producerId: -1n`. */

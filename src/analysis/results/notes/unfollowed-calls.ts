@@ -13,7 +13,7 @@
  */
 import { dirname, join, parse } from 'node:path';
 import { looksLikeLogLevel } from '../../name-guesses/logging.ts';
-import { GENERAL_NOUNS, LIBRARY_METHODS, looksLikeCommandBus } from '../../name-guesses/control-flow.ts';
+import { GENERAL_NOUNS, LIBRARY_METHODS } from '../../name-guesses/control-flow.ts';
 import { looksLikeOtherClient, TRANSACTIONAL_SEND } from '../../name-guesses/clients.ts';
 import { dependenciesIn, manifestIn, packageFolderOf } from '../../project/resolution/manifest.ts';
 import { mayBeImported } from '../../project/package-index.ts';
@@ -77,12 +77,9 @@ function spellsFile(word: string, file: string): boolean {
   return name.length > 2 && !GENERAL_NOUNS.test(name) && (base.endsWith(name) || base === `${name}service`);
 }
 
-/**
- * Whether the spelling of a call in `file` points to the function of its name in `target`. A command bus
- * points to any handler.
- */
+/** Whether the spelling of a call in `file` points to the function of its name in `target`. */
 function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, target: string): boolean {
-  const { receiver, name } = calledMethod(call) ?? {};
+  const { receiver } = calledMethod(call) ?? {};
   const isRecursive = (): boolean =>
     source.getAncestors(call).some((node) => declaredName(node) === spelledName(call));
   if (file === target) return (!receiver || receiver.type === T.ThisExpression) && !isRecursive();
@@ -90,10 +87,7 @@ function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, t
     const specifier = importedFrom(source, call);
     return specifier !== undefined && modulePathOf(join(file, '..', specifier)) === modulePathOf(target);
   }
-  return (
-    isNamedAfter(source, receiver, target) ||
-    (name === 'execute' && looksLikeCommandBus(spelledName(receiver)))
-  );
+  return isNamedAfter(source, receiver, target);
 }
 
 /**
@@ -104,7 +98,7 @@ function mayPointTo(text: string, offset: number, target: string): boolean {
   // A call without a receiver needs an import of the target, such as `'./order-service'`.
   if (text[offset - 1] !== '.') return text.includes(`/${parse(modulePathOf(target)).base}`);
   const words = text.slice(Math.max(0, offset - RECEIVER_CHARACTERS), offset).match(/[\w$-]+/g) ?? [];
-  return words.slice(-RECEIVER_WORDS).some((word) => /[Bb]us$/.test(word) || spellsFile(word, target));
+  return words.slice(-RECEIVER_WORDS).some((word) => spellsFile(word, target));
 }
 
 /** Whether a file is in the package of another, or in one that depends on it. */
@@ -163,7 +157,11 @@ function targetsOf(files: Files, begins: readonly Begin[]): Target[] {
 function ambiguousNamesOf(files: Files, begins: readonly Begin[], targets: readonly Target[]): string[] {
   // The functions that an entry point calls on its way to a begin.
   const called = new Set(
-    begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
+    begins.flatMap(({ calls: [first, ...others] }) =>
+      others.flatMap(({ caller, at }) =>
+        caller === first?.caller && at.file === first?.at.file ? [] : caller,
+      ),
+    ),
   );
   const isCommon = (name: string): boolean =>
     targets.some(

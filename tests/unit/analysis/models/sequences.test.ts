@@ -185,7 +185,7 @@ describe('a `for await` loop at the top level', () => {
   const guarded = (flag: string): string => `async function flush() {
     if (${flag}) return;
     ${flag} = true;
-    try { await publish(buffer.splice(0)); } finally { ${flag} = false; }
+    try { await publish({ topic: 't', messages: buffer.splice(0) }); } finally { ${flag} = false; }
   }`;
 
   itReports(

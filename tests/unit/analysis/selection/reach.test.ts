@@ -107,7 +107,7 @@ describe('a member of an import', () => {
   };
 
   it('is no publisher because its parameter is named like one', () => {
-    expect(skipReasonOf(...inputOf(projectOf(files), 'service.js'))).toBe('harmless-caller');
+    expect(projectOf(files).lint('service.js')).toEqual([]);
   });
 
   it('causes no search for that parameter in a large package', () => {
@@ -191,11 +191,11 @@ it.each([
 
 it('--dependents checks a publisher to which the given file passes settings', async () => {
   const { root } = projectOf({
-    'kafka.js': PUBLISHER.replace('publish(messages', '$&, idempotent').replace(
-      'idempotent: true',
-      'idempotent',
+    'kafka.js': PUBLISHER.replace('publish(messages', '$&, transactionalId').replace(
+      "transactionalId: 'orders'",
+      'transactionalId',
     ),
-    'main.js': `${IMPORT} await publish(messages, false);`,
+    'main.js': `${IMPORT} await publish(messages, crypto.randomUUID());`,
   });
   const { reports } = await checked(root);
 

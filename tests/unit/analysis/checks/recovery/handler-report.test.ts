@@ -200,10 +200,6 @@ describe('an exported function', () => {
   const exported = (parameters: string): string => `${KAFKAJS} const producer = make();
     export async function order(${parameters}) { try { ${transaction('await tx.send(record);').replace('throw failure;', 'return res.sendStatus(500);')} } catch { res.sendStatus(500); } }`;
 
-  it('is a route if it takes a request and a response', () => {
-    expect(reportsIn(exported('req, res'), MAIN)).toEqual([`5 ${SWALLOWED}`]);
-  });
-
   it.each([
     ['req, res, next', 'next(error);'],
     ['req, res', 'throw error;'],

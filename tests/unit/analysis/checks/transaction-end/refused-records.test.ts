@@ -87,7 +87,7 @@ export async function publish(records) {
   await producer.commit();
 }`),
     `await producer.flush(); ${HERE}`,
-    'await producer.abort().catch(console.error); throw error;',
+    'await producer.abort().catch(() => process.exit(1)); throw error;',
   ),
 ]);
 

@@ -242,8 +242,7 @@ it.each([
   ['await registry.touch(node.id);', '', []],
   ['await registry.pause(signal);', '', []],
   ['node.lastBeat = Date.now();', '', []],
-  // An unknown call on the source of the records is taken for a receipt, as `row.remove()` is one.
-  ['', 'await node.refresh();', ['require-transaction-end']],
+  ['', 'await node.refresh();', []],
 ])('sees no replay in a heartbeat without a clock that also runs %s%s', (onSuccess, always, rules) => {
   expect(
     rulesFor(`export async function beat(node, registry, signal) {

@@ -287,7 +287,7 @@ export async function run(producer: Producer) {
 export async function run(producer: KafkaJS.Producer, messages) {
   const tx = await producer.transaction();
   try { await tx.send({ topic: 't', messages }); }
-  catch (e) { ${ABORT} if (e.code === KafkaJS.ErrorCodes.${code}) return false; throw e; } ${HERE}
+  catch (e) { await tx.abort().catch(() => process.exit(1)); if (e.code === KafkaJS.ErrorCodes.${code}) return false; throw e; } ${HERE}
   await tx.commit();
 }`,
       'ERR_NO_SUCH_CODE',

@@ -235,11 +235,9 @@ for (;;) await db.transaction((trx) => drain(trx)).catch(console.error);`;
   it.each([
     'export const context = { order: placeOrder }; export const f = (given) => given.order(1);',
     "import { bufferTime, concatMap, from } from 'rxjs'; export const f = (all) => from(all).pipe(bufferTime(9), concatMap((r) => placeOrder(r))).subscribe();",
-    'export class Handler { execute(r) { return placeOrder(r); } }',
-  ])('has a note for a call that is renamed, never reached or dispatched: %s', async (text) => {
+  ])('has a note for a call that is renamed or never reached: %s', async (text) => {
     const files = {
       'a.js': `import { placeOrder } from './orders.js'; ${text}`,
-      'b.js': 'export const g = (commandBus) => commandBus.execute(1);',
     };
 
     expect((await notesIn({ ...USED, ...files })).map(([, reason]) => reason)).toEqual(['unfollowed-call']);
