@@ -6,7 +6,7 @@ import { listenersFor } from '../engine/calls/added-listeners.ts';
 import { functionsIn, irNodesIn, mayReach } from '../engine/calls/reached-code.ts';
 import { isStream } from '../engine/collections/sequence-kinds.ts';
 import type { Interpreter, Invocation } from '../engine/interpreter.ts';
-import type { IrFunction, Operand } from '../ir/instructions.ts';
+import type { Instruction, IrFunction, Operand } from '../ir/instructions.ts';
 import { successorsOf } from '../ir/liveness.ts';
 import { calleeNameOf, instructionsOf } from '../ir/uses.ts';
 import { constantKeyOf, References } from '../project/references.ts';
@@ -25,13 +25,19 @@ function isEventOfElements(interpreter: Interpreter, { state, receiver, args }: 
 /** The methods that end a stream's events, or remove a listener. */
 const STOPS_EVENTS = /^(?:destroy|close|unpipe|off|removeListener|removeAllListeners)$/;
 
+/** The instructions that a function runs before its first branch. */
+const unconditionalCodeOf = ({ blocks }: IrFunction): Instruction[] =>
+  [
+    ...reachableFrom(blocks.slice(0, 1), (block) =>
+      block.terminator.op === 'jump' ? successorsOf(block) : [],
+    ),
+  ].flatMap(({ instructions }) => instructions);
+
 /** Whether a listener takes one element only: `stream.destroy(); await publish(header);`. */
 function stopsBeforeAwait(listener: IrFunction): boolean {
-  const instructions = listener.blocks.flatMap((block) => block.instructions);
-  const waits = instructions.filter(({ op }) => op === 'await');
-  return instructionsOf([listener], 'call').some(
-    (call) => STOPS_EVENTS.test(calleeNameOf(call)) && waits.every(({ at }) => call.at.end <= at.start),
-  );
+  const stops = (code: Instruction): boolean => code.op === 'call' && STOPS_EVENTS.test(calleeNameOf(code));
+  const first = unconditionalCodeOf(listener).find((code) => code.op === 'await' || stops(code));
+  return first !== undefined && stops(first);
 }
 
 /** Whether a call such as `stream.on('data', listener)` adds a listener whose calls can overlap. */
@@ -70,14 +76,8 @@ function capturesRejections(interpreter: Interpreter, call: Invocation): boolean
 }
 
 /** Whether a function exits before its first branch, unlike `if (isFatal(error)) process.exit(1)`. */
-function alwaysExits({ blocks }: IrFunction): boolean {
-  const unconditional = reachableFrom(blocks.slice(0, 1), (block) =>
-    block.terminator.op === 'jump' ? successorsOf(block) : [],
-  );
-  return [...unconditional].some(({ instructions }) =>
-    instructions.some((code) => code.op === 'call' && code.path.join('.') === 'process.exit'),
-  );
-}
+const alwaysExits = (fn: IrFunction): boolean =>
+  unconditionalCodeOf(fn).some((code) => code.op === 'call' && code.path.join('.') === 'process.exit');
 
 /** Whether the receiver of a call passes rejections to an `error` listener that always ends the process. */
 export function handlesRejections(interpreter: Interpreter, call: Invocation): boolean {

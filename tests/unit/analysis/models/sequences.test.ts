@@ -159,6 +159,10 @@ describe('work that a loop or a listener starts', () => {
     ["stream.on('data', async (row) => { stream.destroy(); await publish(row); });"],
     ["stream.on('data', async function first(row) { stream.off('data', first); await publish(row); });"],
     ["stream.on('data', async (row) => { await publish(row); stream.destroy(); });", OVERLAP],
+    [
+      "stream.on('data', async (row) => { if (row.isLast) return stream.destroy(); await publish(row); });",
+      OVERLAP,
+    ],
     ["stream.on('data', (row) => { publish(row).catch(() => stream.destroy()); });", OVERLAP],
     ["other.on('data', publish);"],
     [`${lines}.on('line', publish);`, OVERLAP],
