@@ -5,13 +5,12 @@
 import { wordsIn } from './words.ts';
 
 /** What a call does to the source of some records. */
-export type Confirmation =
-  /** `saveCursor(row.id)` also confirms all earlier records. */
-  | 'position'
-  /** `markSent(row)` and `channel.ack(message)` */
-  | 'acknowledgement'
-  /** `unlink(file)` and `markDone(order)` may also be the program's own work. */
-  | 'disposal';
+export interface Confirmation {
+  /** A position, as in `saveCursor(row.id)`, also confirms all earlier records. `markSent(row)` does not. */
+  readonly kind: 'position' | 'acknowledgement';
+  /** `unlink(file)`, `markDone(order)` and `savePosition(ship)` may also be the program's own work. */
+  readonly mayBeOwnWork: boolean;
+}
 
 const WRITING_VERBS =
   /^(?:mark|h?set|put|save|store|persist|write|record|update|upsert|advance|commit|checkpoint)$/;
@@ -19,24 +18,38 @@ const INSERTING_VERBS = /^(?:insert|create|s?add)$/;
 const DISPOSING_VERBS = /^(?:[hx]?del|delete|destroy|remove|[lsz]rem|unlink|rm|rename|complete|confirm)$/;
 const ACKNOWLEDGEMENTS = /^(?:x?ack|acknowledge|(?:complete|delete) message)\b/;
 
-const POSITIONS = /\b(?:cursor|checkpoint|offset|watermark|lsn|resume token|last (?:\w+ )?(?:id|seq))s?\b/;
-const PUBLISHED = /\b(?:sent|published|forwarded|relayed|outbox)\b/;
-const FINISHED =
-  /\b(?:processed|done|completed|handled|exported|synced|shipped|dispatched|delivered|position|token)s?\b/;
+/** The words that say what a write is for. The first match decides. */
+const SUBJECTS: readonly (readonly [RegExp, Confirmation])[] = [
+  [
+    /\b(?:cursor|checkpoint|offset|watermark|lsn|resume token)s?\b/,
+    { kind: 'position', mayBeOwnWork: false },
+  ],
+  [
+    /\blast (?:\w+ )?(?:id|seq|sync|synced|sent|published|processed|exported)\b/,
+    { kind: 'position', mayBeOwnWork: false },
+  ],
+  [/\b(?:sent|published|forwarded|relayed|outbox)\b/, { kind: 'acknowledgement', mayBeOwnWork: false }],
+  [/\b(?:position|token)s?\b/, { kind: 'position', mayBeOwnWork: true }],
+  [
+    /\b(?:processed|done|completed?|handled|exported|synced|shipped|dispatched|delivered)\b/,
+    { kind: 'acknowledgement', mayBeOwnWork: true },
+  ],
+];
 
 /** The verb of an SQL statement, and the part that says what it writes: the table and the `SET` clause. */
 const SQL_WRITE = /^\s*(?:(update|delete)\s(.*?)(?:\swhere\s|$)|(insert)\s([^(]*))/is;
 
 /**
  * @param path - The names that spell the function.
- * @param texts - The constant strings and the keys in its arguments.
+ * @param texts - The constant strings, keys and names of constants in its arguments.
  */
 export function confirmationNamedBy(
   path: readonly string[],
   texts: readonly string[],
 ): Confirmation | undefined {
-  const words = wordsIn(path.at(-1) ?? '');
-  if (ACKNOWLEDGEMENTS.test(words.join(' '))) return 'acknowledgement';
+  // `findByIdAndUpdate` is an update.
+  const words = wordsIn(path.at(-1)?.replace(/^find\w*And/, '') ?? '');
+  if (ACKNOWLEDGEMENTS.test(words.join(' '))) return { kind: 'acknowledgement', mayBeOwnWork: false };
 
   const sql = texts.map((text) => SQL_WRITE.exec(text)?.slice(1).filter(Boolean)).find(Boolean);
   const verb = sql?.[0]?.toLowerCase() ?? words[0] ?? '';
@@ -45,10 +58,9 @@ export function confirmationNamedBy(
 
   // The fields of a new row are its data, as in `messages.create({ id, sentAt })`.
   const keys = INSERTING_VERBS.test(verb) ? [] : texts.filter((text) => !/\s/.test(text));
-  const subject = (sql ?? [...path.slice(-2), ...keys]).flatMap(wordsIn).join(' ');
-  if (POSITIONS.test(subject)) return 'position';
-  if (PUBLISHED.test(subject)) return 'acknowledgement';
-  return disposes || FINISHED.test(subject) ? 'disposal' : undefined;
+  const subject = [...(sql ?? path.slice(-2)), ...keys].flatMap(wordsIn).join(' ');
+  const named = SUBJECTS.find(([pattern]) => pattern.test(subject))?.[1];
+  return named ?? (disposes ? { kind: 'acknowledgement', mayBeOwnWork: true } : undefined);
 }
 
 /** `request.body` and `row.payload` are the data itself, and do not only describe it. */
@@ -57,10 +69,19 @@ export const looksLikePayload = (name: string): boolean =>
     wordsIn(name).at(-1) ?? '',
   );
 
-/** `await enrich(order)` only prepares the records. An awaited call with any other name is other work. */
-export const looksLikePreparation = (name: string): boolean =>
-  /^(?:encode|decode|seriali[sz]e|compress|enrich|transform|convert|normali[sz]e|build|lookup|authenticate)$/.test(
-    wordsIn(name)[0] ?? '',
-  );
+const PREPARING_VERBS =
+  /^(?:encode|decode|seriali[sz]e|compress|enrich|transform|convert|normali[sz]e|build|lookup)$/;
+const GUARDING_VERBS =
+  /^(?:authenticate|validate|verify|check|assert|parse|claim|lock|acquire|release|unlock)$/;
+
+/** `await enrich(order)` only prepares the records, if its result is read. */
+export const looksLikePreparation = (name: string): boolean => PREPARING_VERBS.test(wordsIn(name)[0] ?? '');
+
+/** `verifySignature(request)` and `await claim(row)` only guard the work, and are none themselves. */
+export const looksLikeGuard = (name: string): boolean => GUARDING_VERBS.test(wordsIn(name)[0] ?? '');
+
+/** After `await sendMail(row)`, `markSent(row)` is about the mail. This can remove a report of a receipt. */
+export const looksLikeDelivery = (name: string): boolean =>
+  /^(?:send|deliver|notify)$/.test(wordsIn(name)[0] ?? '');
 
 export const looksLikeId = (name: string): boolean => /^(?:id|key)s?$/.test(wordsIn(name).at(-1) ?? '');

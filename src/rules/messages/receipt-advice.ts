@@ -12,8 +12,11 @@ import type { Advice } from './remedies.ts';
 /** A commit that has failed may still have succeeded. */
 const IN_DOUBT = '(readers must skip duplicates)';
 
+/** "Leave the loop" would end a polling loop, and leave only the inner one of two loops. */
+const GO_BACK = 'go on to no later record: read again from the last saved position, now or in the next run';
+
 /** What to do after a failure, in the function that has the receipt. */
-function insteadOf({ kind, name }: ReceiptOfFinding, stop: string): string {
+function insteadOf({ kind, name }: ReceiptOfFinding): string {
   switch (kind) {
     case 'response':
       return 'respond with an error status instead';
@@ -22,7 +25,7 @@ function insteadOf({ kind, name }: ReceiptOfFinding, stop: string): string {
     case 'callback':
       return `call \`${name}()\` with an error instead`;
     case 'position':
-      return `do not call \`${name}()\`, and ${stop}`;
+      return `do not call \`${name}()\`, and ${GO_BACK}`;
     default:
       return name === 'ack'
         ? 'do not call `ack()`: nack the message, so that it is delivered again'
@@ -40,20 +43,17 @@ export function receiptAdvice(finding: Finding): Advice {
     return 'Read the results, and confirm the records only up to the first promise that was rejected.';
   }
 
-  const loop = enclosingLoop(node);
-  const stop = `${loop ? 'leave the loop' : 'stop before any later records'}, so that the failed records are read again`;
-  const sentences = [
-    `After a failure, ${detail === 'passed' ? stop : insteadOf(receipt, stop)} ${IN_DOUBT}.`,
-  ];
+  const sentences = [`After a failure, ${detail === 'passed' ? GO_BACK : insteadOf(receipt)} ${IN_DOUBT}.`];
   // Neither a `break` nor a rethrow skips a `finally`.
   const finalizer = node.parent?.type === T.TryStatement ? node.parent.finalizer : null;
   if (finalizer && related && contains(finalizer, related)) {
     sentences.push('Move that call from the `finally` to the end of the `try`.');
   }
   if (receipt.isInCaller) {
-    sentences.push('End the handler with `return false`, and test for that in the caller.');
+    sentences.push('Tell the caller: return `false` from the handler, and `true` after a success.');
   }
   // The one receipt after a loop is also for its earlier iterations, whose records are committed.
+  const loop = enclosingLoop(node);
   if (loop && !(related && contains(loop, related))) {
     sentences.push('Use one transaction for the whole loop, or a retry sends its earlier records again.');
   }

@@ -4,26 +4,25 @@ import type { Site } from '../../domain/sites.ts';
 import {
   constantTextOf,
   fieldNameOf,
-  freshTermsOf,
   nameIn,
   ownersOf,
+  partsOf,
   untyped,
   type Value,
 } from '../../domain/values.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import { isArgument } from '../../engine/entry-points/invoke.ts';
 import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
+import { inputsOf } from '../../kafka/records/records.ts';
 import { confirmationNamedBy, type Confirmation } from '../../name-guesses/receipts.ts';
 import { pathOfCall } from './effects.ts';
-import { fieldsReadBy } from './forwarded-data.ts';
 import type { RecordSources } from './record-sources.ts';
 
-export interface ConfirmedInput {
-  readonly kind: Confirmation;
-  /** The records forward the input, so the call is for them whatever else the entry point does. */
-  readonly isForRecords: boolean;
-  /** It saves the position of a loop, so the next iteration overwrites it. */
-  readonly isLoopCursor: boolean;
+export interface ConfirmedInput extends Confirmation {
+  /** The records forward the input that the call gets. */
+  readonly isForwarded: boolean;
+  /** The loop's element whose position it saves, if the next iteration overwrites that. */
+  readonly cursorOf: Value | undefined;
 }
 
 const isElement = (value: Value | undefined): boolean =>
@@ -37,10 +36,11 @@ const argumentsInChain = ({ values }: Interpreter, { state, receiver, args }: In
   ...args.map((arg) => structuralValueOf(values, state, arg)),
 ];
 
-/** The constant strings in a value, and the names of its keys. */
+/** The constant strings in a value, and the names of its keys and of constants such as `Status.SENT`. */
 function textsIn(value: Value): string[] {
   if (value.kind !== 'term') return [constantTextOf(value) ?? ''];
   if (value.op === 'data') return [...value.name.split(','), ...value.args.flatMap(textsIn)];
+  if (value.op === 'field' && value.name === value.name.toUpperCase()) return [value.name];
   // `strings` is the text of a tagged template, which may be SQL.
   const isText = value.op === 'template' || value.op === '+' || nameIn(value, 'operator') === 'strings';
   return isText ? [value.args.flatMap(textsIn).join('?')] : [];
@@ -67,11 +67,23 @@ function pathsOf(callee: Value, call: Invocation): (readonly string[])[] {
   return [pathOfCall(callee, call), ...[...methods, ...command].map((name) => [name])];
 }
 
-/** Whether a call gets nothing from a loop but one field of its element, unlike `save(shard.id, offset)`. */
-function getsOnlyPositionOfElement(given: readonly Value[]): boolean {
-  const varying = new Set(given.flatMap(fieldsReadBy).filter((part) => freshTermsOf(part).length > 0));
-  const [field] = varying;
-  return varying.size === 1 && isElement(field?.args[0]);
+/** The unknown values in a literal. */
+const leavesOf = (value: Value): Value[] => {
+  if (value.kind !== 'term') return [];
+  return value.op === 'data' ? value.args.flatMap(leavesOf) : [value];
+};
+
+/** The `row` of `saveCursor(row.id)`. With further data, as in `save(shard.id, now)`, each has its own. */
+function elementWithPosition(given: readonly Value[]): Value | undefined {
+  const [field, ...others] = given.flatMap(leavesOf);
+  const [, owner] = ownersOf(field);
+  return others.length === 0 && isElement(owner) ? owner : undefined;
+}
+
+/** Whether a value was loaded without the entry point's arguments, as with `await outbox.findFirst()`. */
+function isNextRow(interpreter: Interpreter, value: Value): boolean {
+  const query = interpreter.awaited.get(value);
+  return query !== undefined && !partsOf(inputsOf(interpreter, query)).some((part) => isArgument(part));
 }
 
 /** What a call of unknown code confirms, if it follows the commit of the transaction of `begin`. */
@@ -85,8 +97,8 @@ export function confirmationOf(
   const { state, receiver } = call;
   const given = argumentsInChain(interpreter, call);
   const texts = [...given.flatMap(textsIn), ...assignedTextsIn(call)];
-  const [kind] = pathsOf(callee, call).flatMap((path) => confirmationNamedBy(path, texts) ?? []);
-  if (!kind || !(sources.isSource(begin, receiver) || sources.areIn(begin, state, given))) return undefined;
+  const [named] = pathsOf(callee, call).flatMap((path) => confirmationNamedBy(path, texts) ?? []);
+  if (!named || !(sources.isSource(begin, receiver) || sources.areIn(begin, state, given))) return undefined;
 
   const forwarded = sources.forwardedBy(begin);
   const inputs = sources
@@ -95,12 +107,13 @@ export function confirmationOf(
   // A loop's element and a message come back unless they are deleted. A request does not, and neither does
   // the user in `publish(user); cache.delete(user.id)` who was just loaded.
   const isRoute = behaviourOf(interpreter.entry).overlap === 'requests';
-  const comesBack = (input: Value): boolean => isElement(input) || (!isRoute && isArgument(input));
-  if (kind === 'disposal' && !inputs.some(comesBack)) return undefined;
+  const comesBack = (input: Value): boolean =>
+    isElement(input) || (!isRoute && (isArgument(input) || isNextRow(interpreter, input)));
+  if (named.mayBeOwnWork && !inputs.some(comesBack)) return undefined;
 
   // `update(feed.id, { cursor })` keeps a position for each element, and none for the loop.
   const path = pathOfCall(callee, call);
-  const isSingle = confirmationNamedBy(path, path.at(-1) === 'set' ? texts : []) === 'position';
-  const isLoopCursor = isSingle && getsOnlyPositionOfElement([receiver, ...given]);
-  return { kind, isForRecords: inputs.length > 0, isLoopCursor };
+  const isSingle = confirmationNamedBy(path, path.at(-1) === 'set' ? texts : [])?.kind === 'position';
+  const cursorOf = isSingle && !partsOf(receiver).some(isElement) ? elementWithPosition(given) : undefined;
+  return { ...named, isForwarded: inputs.length > 0, cursorOf };
 }

@@ -4,6 +4,7 @@
  *   publish(row.payload);                      // forwards `row`
  *   publish({ event: 'downloaded', id: row.id });
  */
+import { reachableFrom } from '../../../support/work-list.ts';
 import {
   fieldNameOf,
   nameIn,
@@ -34,8 +35,12 @@ function payloadsIn(keys: string, parts: readonly Value[]): readonly Value[] {
 export function wholesIn(interpreter: Interpreter, value: Value): Value[] {
   if (value.kind !== 'term' || value.op === 'template' || value.op === '+') return [];
   if (value.op === 'field' && looksLikeId(value.name)) return [];
-  // `await readFile(name)` is the content of `name`.
-  if (value.op === 'await') return [value, ...partsOf(inputsOf(interpreter, value))];
+  // `await readFile(name)` is the content of `name`, and so is `await (await storage.get(name)).text()`.
+  if (value.op === 'await' || value.op === 'call') {
+    const sourcesOf = (part: Value): readonly Value[] =>
+      part.kind === 'term' ? [...part.args, interpreter.awaited.get(part) ?? part] : [];
+    return [...reachableFrom([value], sourcesOf)];
+  }
 
   const parts = value.op === 'data' ? payloadsIn(value.name, value.args) : value.args;
   return [value, ...parts.flatMap((part) => wholesIn(interpreter, part))];
@@ -52,7 +57,7 @@ function isFromBody(interpreter: Interpreter, value: Value): boolean {
 }
 
 /** The fields that a value reads: `job.data.id` for `find(job.data.id)`, and not also `job.data`. */
-export function fieldsReadBy(value: Value): Term[] {
+function fieldsReadBy(value: Value): Term[] {
   if (value.kind !== 'term') return [];
   return value.op === 'field' ? [value] : value.args.flatMap(fieldsReadBy);
 }

@@ -12,21 +12,22 @@ import { constantTextOf, type Value } from '../../domain/values.ts';
 import { isOnRequest } from '../../engine/entry-points/invoke.ts';
 import type { Invocation } from '../../engine/interpreter.ts';
 import { looksLikeReading } from '../../name-guesses/locks.ts';
-import { looksLikePreparation } from '../../name-guesses/receipts.ts';
+import { looksLikeDelivery, looksLikeGuard, looksLikePreparation } from '../../name-guesses/receipts.ts';
 import { isMadeForEffect, onlyLogsOrWaits, pathOfCall } from './effects.ts';
 import type { RecordSources } from './record-sources.ts';
 
 /** A call or a write that may change something outside the entry point. */
 interface Work {
   readonly isAwaited: boolean;
+  /** It sends its data to someone, as `sendMail(row)` does. */
+  readonly isDelivery: boolean;
   /** What its arguments are computed from. */
   readonly data: Set<Value>;
 }
 
 /** Whether a call only provides data, as in `const order = await orders.find(id)`. */
-function onlyReads(callee: Value, call: Invocation): boolean {
+function onlyReads(name: string, call: Invocation): boolean {
   if (isMadeForEffect(call)) return false;
-  const name = pathOfCall(callee, call).at(-1) ?? '';
   const query = constantTextOf(call.args[0]) ?? '';
   return !call.code?.isAwaited || [name, query].some(looksLikeReading) || looksLikePreparation(name);
 }
@@ -42,19 +43,28 @@ export class OtherWork {
     this.sources = sources;
   }
 
-  note(state: State, site: Site, values: readonly Value[], isAwaited = false): void {
+  note(
+    state: State,
+    site: Site,
+    values: readonly Value[],
+    { isAwaited = false, isDelivery = false } = {},
+  ): void {
     if (!state.isOnSuccessPath) return;
     const { data } = this.#work
       .getOrInsertComputed(entrySiteOf(site), () => new Map())
-      .getOrInsertComputed(site, () => ({ isAwaited, data: new Set() }));
+      .getOrInsertComputed(site, () => ({ isAwaited, isDelivery, data: new Set() }));
     for (const part of this.sources.dataIn(state, values)) data.add(part);
   }
 
   noteCall(callee: Value, call: Invocation): void {
     const { state, site, args, receiver, code } = call;
     if (!state.isOnSuccessPath || !code || isOnRequest(callee)) return;
-    if (onlyLogsOrWaits(callee, call) || onlyReads(callee, call)) return;
-    this.note(state, site, [receiver, ...args], code.isAwaited);
+    const name = pathOfCall(callee, call).at(-1) ?? '';
+    if (onlyLogsOrWaits(callee, call) || looksLikeGuard(name) || onlyReads(name, call)) return;
+    this.note(state, site, [receiver, ...args], {
+      isAwaited: code.isAwaited,
+      isDelivery: looksLikeDelivery(name),
+    });
   }
 
   #beside(begin: Site): [Site, Work][] {
@@ -62,8 +72,9 @@ export class OtherWork {
   }
 
   /** The sites of the work that gets a source of a transaction's records. */
-  onSourcesOf(begin: Site): Site[] {
+  onSourcesOf(begin: Site, only?: 'deliveries'): Site[] {
     return this.#beside(begin)
+      .filter(([, { isDelivery }]) => isDelivery || !only)
       .filter(([, { data }]) => [...data].some((part) => this.sources.isSource(begin, part)))
       .map(([site]) => site);
   }

@@ -65,7 +65,7 @@ export class PathComparison {
 
     // A rethrow does not take back what `finally { await markSent(row); }` has written. But whoever gets the
     // error may still have the source of `finally { await unlink(upload); }`.
-    const isFinal = receipt?.kind === 'acknowledgement' || receipt?.kind === 'position';
+    const isFinal = receipt?.mayBeOwnWork === false;
     const heeded = variantsWhere(
       (effect) =>
         this.#isOwn(origin, effect) && !(effect.isFlag && isForProducer) && !(effect.isExit && isFinal),
@@ -82,19 +82,20 @@ export class PathComparison {
   }
 
   /** Whether the entry point does something with the source of the records, besides its receipts. */
-  #hasOtherWorkOnSource(origin: ErrorOrigin): boolean {
+  #hasOtherWorkOnSource(origin: ErrorOrigin, only?: 'deliveries'): boolean {
     const afterCommit = [...this.effects.afterCommitOf(origin).values()];
     const isReceipt = (work: Site): boolean =>
       afterCommit.some(({ receipt }) => receipt?.site && isWithin(work, receipt.site));
-    return !this.effects.otherWork.onSourcesOf(beginOf(origin)).every(isReceipt);
+    return !this.effects.otherWork.onSourcesOf(beginOf(origin), only).every(isReceipt);
   }
 
   /** Whether a receipt is for the records, and not for the other work of the entry point. */
-  #isForRecords(origin: ErrorOrigin, { kind, isForRecords }: Receipt): boolean {
+  #isForRecords(origin: ErrorOrigin, { kind, isForwarded, mayBeOwnWork }: Receipt): boolean {
     if (kind === 'response' || kind === 'job' || kind === 'callback') {
       return !this.effects.otherWork.existsBeside(beginOf(origin));
     }
-    return isForRecords === true || !this.#hasOtherWorkOnSource(origin);
+    // `publish(row); markSent(row)` outweighs an update of the row, but not `sendMail(row)`.
+    return !this.#hasOtherWorkOnSource(origin, isForwarded && !mayBeOwnWork ? 'deliveries' : undefined);
   }
 
   /** The receipts that follow the commit of the failed transaction. */

@@ -18,6 +18,8 @@
 import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
 import { isWithin, type Site } from '../../domain/sites.ts';
 import { newMark } from '../../domain/state.ts';
+import { partsOf } from '../../domain/values.ts';
+import { unknownVariants } from '../../kafka/errors/effects.ts';
 import { hasLeftRecordsBehind } from '../../kafka/records/record-changes.ts';
 import { certainOrigins, reportError, type Check } from '../check.ts';
 import type { Receipt } from '../records/receipts.ts';
@@ -43,12 +45,15 @@ export const passedCursor: Check = (context) => {
       const { loop } = error;
       // Other checks report a producer that is kept without an abort.
       const isDiscarded = error.abort !== undefined || has(error, Status.ClosedOrReplaced);
-      if (!loop || !isDiscarded || errors.length > 1) return;
+      if (!loop || !error.table || !isDiscarded || errors.length > 1) return;
 
-      for (const origin of certainOrigins(error)) {
+      // A handler may skip a record on purpose after an error that it names, such as MESSAGE_TOO_LARGE.
+      for (const origin of certainOrigins(error, unknownVariants(error.table))) {
+        // A loop over feeds sends what it has loaded with each, and keeps a cursor for each.
+        const sent = origin.payloads.flatMap(partsOf);
         const receipt = records.comparison
           .receiptsOf(origin)
-          .find(({ isLoopCursor, site }) => isLoopCursor && site && isWithin(site, loop));
+          .find(({ cursorOf, site }) => cursorOf && sent.includes(cursorOf) && site && isWithin(site, loop));
         if (!receipt || !hasLeftRecordsBehind(interpreter, error, origin)) continue;
         state.marks |= HAS_SKIPPED;
         suspects.push({ error, origin, receipt });

@@ -54,6 +54,12 @@ describe('a relay', () => {
     'await db.update(db.events).set({ publishedAt: new Date() }).where(db.eq(db.events.id, row.id));',
     'await db.sql`UPDATE events SET sent = true WHERE id = ${row.id}`;',
     'row.sentAt = new Date(); await row.save();',
+    "await db.query('UPDATE events SET status = $1 WHERE id = $2', ['sent', row.id]);",
+    'await db.update(row.id, { status: db.Status.SENT });',
+    'await db.findByIdAndUpdate(row.id, { sent: true });',
+    'await db.markComplete(row.id);',
+    'await db.set(process.env.CURSOR_KEY, row.id);',
+    "await db.set('lastSync', row.updatedAt);",
     'await db.send(new db.DeleteMessageCommand({ ReceiptHandle: row.handle }));',
     "await db.markSent(row); await publish({ text: 'audit' });",
   ])('gives a receipt with `%s`', (receipt) => {
@@ -243,7 +249,7 @@ export async function ship(row) {
     [callback, 'After a failure, call `callback()` with an error instead (readers must skip duplicates).'],
     [
       attempts,
-      'After a failure, do not call `saveCursor()`, and stop before any later records, so that the failed records are read again (readers must skip duplicates).',
+      'After a failure, do not call `saveCursor()`, and go on to no later record: read again from the last saved position, now or in the next run (readers must skip duplicates).',
     ],
   ])('get a help for their entry point (%#)', (program, text) => {
     expect(messageTextsOf(program(LOG)).map((message) => message.slice(-text.length))).toEqual([text]);
@@ -257,7 +263,7 @@ export async function ship(row) {
 
     expect(messageTextsOf(code)).toEqual([
       expect.stringMatching(
-        /error status instead .*\. End the handler with `return false`, and test for that in the caller\.$/,
+        /error status instead .*\. Tell the caller: return `false` from the handler, and `true` after a success\.$/,
       ),
     ]);
   });
@@ -284,6 +290,47 @@ describe('records that may only describe their input', () => {
       (text) => loop(`const content = await db.readFile(row); ${logged(text)} await db.unlink(row);`),
       'content',
       "JSON.stringify({ type: 'archived', file: row })",
+    ),
+    twins(
+      'a deletion of a file that is read without `await`',
+      (text) =>
+        loop(`const content = db.readFileSync(` + '`in/${row}`' + `); ${logged(text)} db.unlinkSync(row);`),
+      'content',
+      "JSON.stringify({ type: 'archived', file: row })",
+    ),
+    twins(
+      'a deletion of an object that is read in two steps',
+      (text) =>
+        loop(
+          `const object = await db.get(row.key); const content = await object.text(); ${logged(text)} await db.deleteObject(row.key);`,
+        ),
+      'content',
+      "JSON.stringify({ type: 'archived', key: row.key })",
+    ),
+    twins(
+      'a deletion of the next row',
+      (text) =>
+        `${PRELUDE}\nexport async function relay() { const row = await db.findFirst(); ${logged(text)} await db.delete(row.id); }`,
+      'row.payload',
+      EVENT,
+    ),
+    twins(
+      'a mark that is not for a mail',
+      (work) => loop(`${work} ${logged('JSON.stringify(row)')} await db.markSent(row.id);`),
+      'await db.countAttempt(row.id);',
+      'await db.mailer.sendMail(row);',
+    ),
+    twins(
+      'a job that is marked as done without other work',
+      (work) => loop(`${work} ${logged('JSON.stringify(row)')} await db.markDone(row.id);`),
+      'await db.claim(row.id);',
+      'await db.resize(row);',
+    ),
+    twins(
+      'a response of a route that only validates',
+      (name) => route(`db.${name}(request.body); ${logged('JSON.stringify(request.body)')}`),
+      'verifySignature',
+      'enqueue',
     ),
     twins(
       'an acknowledgement that no other work precedes',
@@ -322,6 +369,25 @@ describe('records that may only describe their input', () => {
 
     expect(rulesIn(route(`${update} await db.del(user.id);`))).toEqual([]);
   });
+});
+
+it.each(['savePosition', 'setLastProcessed', 'setLastPublishedAt'])(
+  'asks to go on to no later record after `%s()`',
+  (name) => {
+    expect(messageTextsOf(relay(LOG, `await db.${name}(row.id);`))).toEqual([
+      expect.stringContaining('go on to no later record'),
+    ]);
+  },
+);
+
+// knownMiss: picked fields may only describe a row, as before the deletion of an expired account.
+it.fails('reports the deletion of a row whose fields are picked', () => {
+  const code = relay(LOG, 'await db.remove(row.id);').replace(
+    'await publish(row);',
+    'await publish({ text: JSON.stringify({ id: row.id, total: row.total }) });',
+  );
+
+  expect(rulesIn(code)).toEqual([RULE]);
 });
 
 // knownMiss: with kafkajs, a failed `connect()` is no error of a transaction, so it has no commit to compare.

@@ -16,6 +16,24 @@ const withHandler = (handler: string): string => relay(SAVE, handler);
 const withReceipt = (receipt: string): string => relay(receipt, LOG);
 
 itTellsApart('require-transaction-end', [
+  twins(
+    'a loop that skips after any error',
+    withHandler,
+    LOG,
+    "if (error.type !== 'MESSAGE_TOO_LARGE') throw error;",
+  ),
+  twins(
+    'a cursor without a time for each row',
+    withReceipt,
+    SAVE,
+    'await db.setWatermark(row.id, Date.now());',
+  ),
+  twins(
+    'a cursor over the records themselves',
+    (record) => withHandler(LOG).replace('await publish(row);', `await publish(${record});`),
+    'row',
+    'await db.changesOf(row.id)',
+  ),
   twins('a loop that goes on', withHandler, LOG, 'break;'),
   twins('a loop that does not keep the row', withHandler, LOG, 'await db.saveForRetry(row);'),
   twins(
@@ -34,8 +52,8 @@ itTellsApart('require-transaction-end', [
   ),
 ]);
 
-it('asks to leave the loop', () => {
+it('asks to read the failed record again', () => {
   expect(messageTextsOf(withHandler(LOG))).toEqual([
-    'This handler drops errors from `commit()` (line 8), so `saveCursor()` on line 16 moves past the failed records in the next iteration. After a failure, leave the loop, so that the failed records are read again (readers must skip duplicates).',
+    'This handler drops errors from `commit()` (line 8), so `saveCursor()` on line 16 moves past the failed records in the next iteration. After a failure, go on to no later record: read again from the last saved position, now or in the next run (readers must skip duplicates).',
   ]);
 });
