@@ -142,7 +142,8 @@ for (const major of IS_EXHAUSTIVE ? [10, 11, 12] : [12]) {
       expect(await run(`npm ci && ${CHECK}`, folder, env)).toMatchObject(REPORTED);
     });
 
-    it('names the remedy if the install has skipped the build', async () => {
+    // npm 10 builds a package from git despite `--ignore-scripts`.
+    it.runIf(major > 10)('names the remedy if the install has skipped the build', async () => {
       const folder = await newProject();
       await succeeds(`${INSTALL} --allow-git=root --ignore-scripts git+${repositoryUrl}`, folder, env);
 
