@@ -5,10 +5,7 @@ import { lineKeyOf } from '../../../analysis/results/line-key.ts';
 import type { Cause } from '../../../analysis/results/notes/unchecked-causes.ts';
 
 const CHECK = 'Make sure that a failed call is not repeated, and leads to a new producer or an exit.';
-const OFFSETS = 'Send the consumed offsets in the transaction too, unless duplicates do no harm.';
-
-/** What the user has to check instead. */
-const checkFor = ({ isInConsumer }: UncheckedCall): string => (isInConsumer ? `${CHECK} ${OFFSETS}` : CHECK);
+const OFFSETS = 'In a consumer, send the offsets in the transaction too, unless duplicates do no harm.';
 
 const MAX_LISTED = 10;
 
@@ -64,12 +61,13 @@ function stepLimitText({ callee }: UncheckedCall, places: readonly string[]): st
   return `This code ${claim}, but has more steps than the analysis follows, so it is not fully checked.`;
 }
 
-/** One note lists all callers that need the same check. */
+/** One note lists all callers that were cut. */
 export function stepLimitNotes(calls: readonly UncheckedCall[], files: CheckedFiles): CallerNote[] {
-  return groupsOf(calls, files, checkFor).map(({ first, at, places }) => {
-    const message = `${stepLimitText(first, places)} ${checkFor(first)}`;
-    return { at, cause: { reason: 'step-limit', message } };
-  });
+  const help = calls.some(({ isInConsumer }) => isInConsumer) ? `${CHECK} ${OFFSETS}` : CHECK;
+  return groupsOf(calls, files, () => '').map(({ first, at, places }) => ({
+    at,
+    cause: { reason: 'step-limit', message: `${stepLimitText(first, places)} ${help}` },
+  }));
 }
 
 /** @param isLinked - Whether an import connects the two files, so that advice to add one would not help. */
@@ -85,7 +83,7 @@ export const untracedCallNotes = (
         ? `This \`${callee.name}()\` seems to run the transaction at ${files.spell(callee.at)}, but was not traced there, so its callback and its error handling are not checked.`
         : `${places.length} calls of \`${callee.name}()\` seem to run this transaction, but were not traced here, so they are not checked: ${listed(places)}.`;
     const help = isLinked(first.at.file, callee.at.file)
-      ? checkFor(first)
+      ? CHECK
       : "Import the function, or declare the receiver's class in TypeScript or JSDoc.";
     return { at, cause: { reason: 'unfollowed-call', message: `${problem} ${help}` } };
   });
@@ -99,13 +97,12 @@ const TRACING_LIMITS: Readonly<Record<UnreachedCall['limit'], string>> = {
 };
 
 export const unreachedCallNotes = (calls: readonly UnreachedCall[], files: CheckedFiles): CallerNote[] =>
-  groupsOf(calls, files).map(({ first, at, places }) => {
-    const { callee, limit } = first;
+  groupsOf(calls, files).map(({ first: { callee, limit }, at, places }) => {
     const claim = `may lead to the transaction of \`${callee.name}()\` at ${files.spell(callee.at)}`;
     const problem =
       places.length === 1
         ? `This call ${claim}. It is not checked, because ${TRACING_LIMITS[limit]}.`
         : `${places.length} calls ${claim}: ${listed(places)}. They are not checked, because ${TRACING_LIMITS[limit]}.`;
-    const help = `${checkFor(first)} To have that checked, import the publisher's class there, and annotate the receiver with it.`;
+    const help = `${CHECK} To have that checked, import the publisher's class there, and annotate the receiver with it.`;
     return { at, cause: { reason: 'step-limit', message: `${problem} ${help}` } };
   });
