@@ -10,8 +10,14 @@ export { subjectOf } from './selection/subject.ts';
 export { mayUseRecipient } from './selection/injection/recipients.ts';
 export { checkedTypesOf } from './project/type-checker.ts';
 export { analyseSource } from './analyse.ts';
+export { hazardOfUntraced } from './results/callers/demand.ts';
 export { wiringFilesOf } from './selection/injection/wiring-files.ts';
-export { injectorsOf, reachesKafkaTransaction } from './results/runs/contracts.ts';
+export {
+  injectorsOf,
+  isHarmlessCaller,
+  publishersIn,
+  reachesKafkaTransaction,
+} from './results/runs/contracts.ts';
 export { stepsOfSearches, wiringOf } from './results/runs/wiring-runs.ts';
 export { explainSource } from './results/explain/explain.ts';
 export { looksLikeOtherProduct } from './name-guesses/clients.ts';

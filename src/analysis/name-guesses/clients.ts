@@ -49,6 +49,14 @@ export const looksLikeErrorFirst = ([first = '', ...others]: readonly (string | 
  */
 export const looksLikeClient = (name: string): boolean => /producer|consumer|kafka|admin$/i.test(name);
 
+/** Whether code consumes records, or has a producer or its settings. Such a caller is always analysed. */
+export const looksLikeClientCode = (code: string): boolean =>
+  /\b[eE]ach(?:Message|Batch)|\.(?:consumer?|producer)\(|@(?:Event|Message)Pattern/.test(code) ||
+  /transactional[._]?[iI]d/.test(code);
+
+/** The methods that set up or close a producer. A caller whose calls lead to one is always analysed. */
+export const LIFECYCLE_METHODS = ['producer', 'connect', 'initTransactions', 'disconnect', 'close'];
+
 /**
  * `producer.commitTransaction(done)` passes a callback, and `done()` tells the caller that its work has
  * succeeded. This can add a report, or change which rule reports.

@@ -40,6 +40,15 @@ export function looksLikeThrowing(path: readonly string[], isAwaited = false): b
   return recoveryNamedBy(path) !== undefined;
 }
 
+/**
+ * Built-ins, routers, schedulers and tracers, such as `router.post(path, handler)`, do not call a function
+ * again because it has failed. This can remove a report in a caller.
+ */
+export const looksLikeCallingOnce = (name: string): boolean =>
+  /^(?:Promise|then|finally|all|allSettled|map|flatMap|forEach|bind|stringify|nextTick|get|post|put|patch|delete|use|route|register|scheduleJob|Worker|startActiveSpan)$/.test(
+    name,
+  );
+
 /** Libraries have these methods too, so such a name does not identify a function of the project. */
 export const LIBRARY_METHODS =
   /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|post|put|patch|use|set|create|save|update|delete|execute|next)$/;

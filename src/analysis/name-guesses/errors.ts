@@ -88,3 +88,6 @@ export const CATEGORY_WORDS: readonly (readonly [RegExp, Category | 'before-send
 
 /** How the clients' own error names and codes start. */
 export const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
+
+/** A caller whose text has such a word may test a Kafka error, and is never skipped. */
+export const NAMES_KAFKA_ERROR = /KafkaJS|ERR__|fenc|retriable|abortable|isFatal|TIMED_OUT|_EPOCH/i;

@@ -39,6 +39,7 @@ export interface ExplainedFile {
   readonly others: readonly ExplainedReport[];
   readonly limits: readonly MapLimit[];
   readonly prunedFunctions: readonly FileLine[];
+  readonly harmlessFunctions: readonly FileLine[];
   readonly unresolvedCalls: readonly UnresolvedCall[];
   readonly unresolvedImports: Explanation['unresolvedImports'];
   readonly ir: string | undefined;
@@ -110,6 +111,7 @@ function explain(
     ),
     limits: (analysis?.limits ?? []).map((limit) => mapLimitOf(limit, realFile, nameOf)),
     prunedFunctions: analysis?.prunedFunctions ?? [],
+    harmlessFunctions: analysis?.harmlessFunctions ?? [],
     unresolvedCalls: unresolvedCalls(sourceCode, analysis, isKafkaProject),
     unresolvedImports: explanation.unresolvedImports,
     ir: withIr ? explanation.ir() : undefined,

@@ -159,6 +159,10 @@ export function explanationLines(file: ExplainedFile): string[] {
       'Paths were dropped in these functions to save work, so reports may be missing',
       file.prunedFunctions.map(file.lineTextOf),
     ),
+    section(
+      `The rules skip each of these functions, because ${SKIP_REASONS['harmless-caller']}`,
+      file.harmlessFunctions.map(file.lineTextOf),
+    ),
     section('Calls not traced to a client', file.unresolvedCalls.map(placed)),
     section(
       'Imports not followed',

@@ -23,9 +23,11 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
     file === undefined ? { line, column } : { file: nameOf(file), line, column };
 
   const skipped = skipReasonOf(sourceCode, context);
-  const analysis = skipped
-    ? undefined
-    : analyse(sourceCode, context, { types: usesTypes(context), timelines: true });
+  // The rules skip a caller that can do no harm, but the map still shows its transactions.
+  const analysis =
+    skipped && skipped !== 'harmless-caller'
+      ? undefined
+      : analyse(sourceCode, context, { types: usesTypes(context), timelines: true });
   const { transactions = [], limits: whileRecording = [] } = analysis?.timelines ?? {};
   const reached = [...(analysis?.limits ?? []), ...whileRecording].map((limit) =>
     mapLimitOf(limit, realFile, nameOf),

@@ -49,11 +49,14 @@ it('restarts the transaction of the first example', async () => {
   ]);
 });
 
-it('reports the replay in the caller', async () => {
+it('reports the replay in the caller, and skips the function without a hazard', async () => {
   const [publisher = '', orders = ''] = programsUnder('A mistake across two files');
   const folder = project({ ...MANIFEST, 'publisher.js': publisher, 'orders.js': orders });
 
   expect(await reportsIn(folder)).toEqual(['orders.js:7 error no-replay-after-commit']);
+  expect(await explained(folder, 'orders.js')).toMatch(
+    /The rules skip each of these .*\n {2}orders.js:11\n\n/,
+  );
 });
 
 describe('the fate of a producer', () => {

@@ -456,6 +456,9 @@ export class EntryPoints {
     const site = at ? new Site(at).child(fn, fn.at) : new Site(fn.at);
     const isNew =
       fn.kind === 'constructor' || this.#isRelevantClass(new State(interpreter.shared), entry.callee);
+    // A constructor, and a function that receives a dependency, set up the other entry points.
+    const isSetUp = isNew || entry.args !== undefined;
+    if (!isSetUp && interpreter.coverage.skipsAsHarmless(fn, entry.kind !== 'exported')) return;
     if (!interpreter.coverage.begin(fn)) return;
 
     if (entry.receiver) this.#openReceiver(entry.receiver, fn);

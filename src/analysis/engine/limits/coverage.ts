@@ -26,21 +26,39 @@ export class Coverage {
   readonly successPathBranches = new Set<Location>();
   /** The entry points that a timer or a scheduler calls, whatever else calls them too. */
   readonly scheduled = new Set<IrFunction>();
+  /** The entry points that were left out because they have no hazard. */
+  readonly harmless = new Set<IrFunction>();
   #current: IrFunction;
 
   private readonly main: IrFunction;
   private readonly isSkipped: ((at: Location) => boolean) | undefined;
+  private readonly isNeeded: ((fn: IrFunction, isRegistered: boolean) => boolean) | undefined;
 
-  /** @param isSkipped - Whether to leave out the entry point of the function at a location. */
-  constructor(main: IrFunction, isSkipped?: (at: Location) => boolean) {
+  /**
+   * @param isSkipped - Whether to leave out the entry point of the function at a location.
+   * @param isNeeded - Whether an entry point has a hazard. Without it, all entry points are needed.
+   */
+  constructor(
+    main: IrFunction,
+    isSkipped?: (at: Location) => boolean,
+    isNeeded?: (fn: IrFunction, isRegistered: boolean) => boolean,
+  ) {
     this.main = main;
     this.isSkipped = isSkipped;
+    this.isNeeded = isNeeded;
     this.#current = main;
   }
 
   /** The function of the entry point that is running. */
   get current(): IrFunction {
     return this.#current;
+  }
+
+  /** Whether a caller's entry point is left out because it has no hazard. */
+  skipsAsHarmless(fn: IrFunction, isRegistered: boolean): boolean {
+    const isHarmless = fn.at.file === this.main.at.file && this.isNeeded?.(fn, isRegistered) === false;
+    if (isHarmless) this.harmless.add(fn);
+    return isHarmless;
   }
 
   /** Starts an entry point. False if it is skipped. */

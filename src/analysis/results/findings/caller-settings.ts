@@ -15,7 +15,7 @@ import { importersOf } from '../../project/package-index.ts';
 import { loadModule } from '../../project/parse.ts';
 import type { Project } from '../../selection/project.ts';
 import { isInProject, type ProjectScope } from '../../selection/scope.ts';
-import { contractOf, type SettingMistake } from '../runs/contracts.ts';
+import { contractOf, settingMistakesIn, type SettingMistake } from '../runs/contracts.ts';
 import type { Environment, Run } from '../runs/run-checks.ts';
 
 /** The mistakes in a file's producer settings that the runs of its nearest importers find. */
@@ -30,7 +30,7 @@ function mistakesSeenByImporters(file: string, scope: ProjectScope): SettingMist
     .slice(0, MAX_SETTINGS_IMPORTERS)
     .flatMap((importer) => {
       const module = loadModule(importer, scope.parser);
-      return (module && withinStack(() => contractOf(module, scope)?.settingMistakes)) ?? [];
+      return (module && withinStack(() => settingMistakesIn(scope)(module))) ?? [];
     })
     .filter(({ at }) => at.file === file);
 }

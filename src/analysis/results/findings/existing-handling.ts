@@ -38,10 +38,10 @@ function outcomesAfter({ outcomes, operations }: Run, { call, operation, client 
   return ofTransaction.filter(({ origins }) => origins[0]?.call?.table.operation === 'commit');
 }
 
-function recovers({ reconnectingCalls }: Run, { fate, origins, mayRecoverLater }: Outcome): boolean {
+function recovers({ contexts }: Run, { fate, origins, mayRecoverLater }: Outcome): boolean {
   if (isGivenUp(fate) || mayRecoverLater) return true;
   // A closed client of NestJS gets a new producer from the `connect()` with which the next call starts.
-  return fate === 'closed' && origins.every(({ site }) => reconnectingCalls.has(site));
+  return fate === 'closed' && origins.every(({ site }) => contexts.get(site)?.connectsOwner);
 }
 
 /** Whether there are such paths, and each of them recovers. */

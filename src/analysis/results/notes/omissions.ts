@@ -26,7 +26,7 @@ const injectionsInto = (subject: Subject, scope: ProjectScope): Injection[] =>
  */
 function dependencyOmissions({ handovers }: Run, subject: Subject, scope: ProjectScope): Omission[] {
   const keysOf = ({ callee, keys }: Injection): string[] => keys.map((key) => `${callee.start} ${key}`);
-  const entries = handovers.injections.filter(({ isEntry }) => isEntry);
+  const entries = handovers.injections.filter(({ isEntry, keys }) => isEntry && keys.length > 0);
   const checked = new Set(entries.flatMap(keysOf));
   const unchecked = injectionsInto(subject, scope).filter(
     (injection) =>

@@ -157,11 +157,7 @@ function targetsOf(files: Files, begins: readonly Begin[]): Target[] {
 function ambiguousNamesOf(files: Files, begins: readonly Begin[], targets: readonly Target[]): string[] {
   // The functions that an entry point calls on its way to a begin.
   const called = new Set(
-    begins.flatMap(({ calls: [first, ...others] }) =>
-      others.flatMap(({ caller, at }) =>
-        caller === first?.caller && at.file === first?.at.file ? [] : caller,
-      ),
-    ),
+    begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
   );
   const isCommon = (name: string): boolean =>
     targets.some(

@@ -6,25 +6,25 @@
  *   // orders.js, which gets a `Bus` through four other files
  *   try { await bus.announce(order); } catch { await bus.announce(order); }
  *
- * Only the names connect the two files. So the function of the call's name must have been seen to lead
- * to a transaction. For a name such as `publish`, the receiver must fit too.
+ * Only the names connect the two files. So the call must be able to do harm, and the function of its name
+ * must be known to lead to a transaction. For a name such as `publish`, the receiver must fit too.
  */
 import { lazy, onceByKey, oncePer } from '../../../support/memoize.ts';
 import { reachableFrom } from '../../../support/work-list.ts';
-import type { Call, IrModule, Location } from '../../ir/instructions.ts';
+import type { Call, IrModule } from '../../ir/instructions.ts';
 import { calleeNameOf, instructionsOf } from '../../ir/uses.ts';
 import { LIBRARY_METHODS } from '../../name-guesses/control-flow.ts';
-import { looksLikeLogLevel } from '../../name-guesses/logging.ts';
 import { readSource } from '../../project/file-system.ts';
-import { loadModule } from '../../project/parse.ts';
-import type { Begin, UnreachedCall } from '../../result.ts';
+import type { UnreachedCall } from '../../result.ts';
 import { injectedNamesIn } from '../../selection/injection/injected-names.ts';
 import { relatedFilesNear } from '../../selection/names/related-code.ts';
 import { hasSpread, Spread } from '../../selection/names/spreading-names.ts';
 import { reachOf } from '../../selection/reach.ts';
 import type { ProjectScope } from '../../selection/scope.ts';
 import { tracingLimitsOf, type TracingLimit } from '../../selection/tracing-limits.ts';
-import { dependenciesOf, reachesTransactionFile } from '../../selection/transaction-files.ts';
+import { hazardOfUntraced } from '../callers/demand.ts';
+import { layersOf } from '../callers/layers.ts';
+import type { PublisherCallee, Publishers } from '../callers/publishers.ts';
 import { locationKey } from '../line-key.ts';
 import { isReceiverOf } from './receiver-names.ts';
 import { isSingleWord } from './unfollowed-calls.ts';
@@ -42,21 +42,17 @@ interface SpelledCall {
   readonly receiver: string | undefined;
 }
 
-/** The calls on the way to a begin, by the names of the functions that make them. */
-const callsByCaller = oncePer((begins: readonly Begin[]) =>
-  Map.groupBy(
-    new Map(
-      begins.flatMap(({ calls }) => calls.map((call) => [`${call.at.file} ${call.caller}`, call])),
-    ).values(),
-    ({ caller }) => caller,
-  ),
+/** The functions of some files and their imports that may run a transaction, by their names. */
+const functionsByName = oncePer((publishers: Publishers) =>
+  oncePer((files: readonly string[]) => {
+    const functions = [...reachableFrom(files, publishers.importsOf)].flatMap(publishers.functionsOf);
+    return Map.groupBy(functions, ({ fn }) => fn.name);
+  }),
 );
 
-/** Some files, and those of their imports that may lead to a transaction. */
-const withImports = oncePer((files: readonly string[], root: string) =>
-  reachableFrom(files, (file) =>
-    dependenciesOf(file, root).filter((other) => reachesTransactionFile(other, root)),
-  ),
+const leadsToTransaction = oncePer(
+  (callee: PublisherCallee, publishers: Publishers): boolean =>
+    layersOf(publishers)(callee.module).publisherOf(callee) !== undefined,
 );
 
 /** `announceOrder` identifies a function on any receiver, but `redis.publish()` is no call of a `Bus`. */
@@ -83,29 +79,32 @@ function callAt({ name, offset }: SpelledCall, module: IrModule, limit: TracingL
 /** @param followed - The locations of the calls that the analysis has followed. */
 export function unreachedCallsIn(
   file: string,
-  begins: readonly Begin[],
   followed: ReadonlySet<string>,
-  scope: ProjectScope,
+  publishers: Publishers,
 ): UnreachedCall[] {
-  const related = withImports(relatedFilesNear(file, scope.root), scope.root);
-  const text = related.size > 0 ? (readSource(file) ?? '') : '';
+  const { scope } = publishers;
+  const functions = functionsByName(publishers)(relatedFilesNear(file, scope.root));
+  const text = functions.size > 0 ? (readSource(file) ?? '') : '';
   const tracingLimitOf = tracingLimitsOf(file, scope);
-  const limitOn = oncePer((target: Location, name: string) => tracingLimitOf(name, target.file));
-  const load = lazy(() => loadModule(file, scope.parser));
+  const limitOn = oncePer((callee: PublisherCallee, name: string) =>
+    leadsToTransaction(callee, publishers) ? tracingLimitOf(name, callee.module.file) : undefined,
+  );
+  const load = lazy(() => publishers.moduleOf(file));
 
-  function unreachedCallOf(spelled: SpelledCall, target: Location): UnreachedCall | undefined {
+  function unreachedCallOf(spelled: SpelledCall, callee: PublisherCallee): UnreachedCall | undefined {
     const { name, receiver } = spelled;
-    const publisher =
-      target.file !== file && related.has(target.file) && loadModule(target.file, scope.parser);
-    if (!publisher) return undefined;
-    const hasReceiver = receiver !== undefined && isReceiverOf(publisher, receiver, file, scope.root);
-    if (!hasReceiver && !isIdentifiedByName(spelled, target.file, scope)) return undefined;
-    const limit = limitOn(target, name);
+    const target = callee.module.file;
+    if (target === file) return undefined;
+    const hasReceiver = receiver !== undefined && isReceiverOf(callee.module, receiver, file, scope.root);
+    if (!hasReceiver && !isIdentifiedByName(spelled, target, scope)) return undefined;
+    const limit = limitOn(callee, name);
     // All implementations of a type have the same methods, so there the name alone says nothing.
     if (limit === 'implementations' && !hasReceiver) return undefined;
     const module = limit && load();
     const at = module && callAt(spelled, module, limit)?.at;
-    return at && !followed.has(locationKey(at)) ? { at, callee: { name, at: target }, limit } : undefined;
+    if (!at || followed.has(locationKey(at))) return undefined;
+    const hazard = hazardOfUntraced({ name, line: at.line, target }, file, publishers);
+    return hazard && { at, concern: hazard.kind, callee: { name, at: callee.fn.at }, limit };
   }
 
   // `publish()` and `this.publish()` are the file's own function, unless it also gets a value of that name.
@@ -117,11 +116,11 @@ export function unreachedCallsIn(
   );
 
   return [...text.matchAll(CALLED_NAME)].flatMap(({ 0: name, index: offset }) => {
-    const callees = callsByCaller(begins).get(name);
-    if (!callees || looksLikeLogLevel(name)) return [];
+    const callees = functions.get(name);
+    if (!callees) return [];
     const receiver = RECEIVER.exec(text.slice(Math.max(0, offset - RECEIVER_CHARACTERS), offset))?.[1];
     if ((receiver === 'this' || text[offset - 1] !== '.') && !isValue(name)) return [];
-    const calls = callees.values().map(({ at }) => unreachedCallOf({ name, offset, receiver }, at));
+    const calls = callees.values().map((callee) => unreachedCallOf({ name, offset, receiver }, callee));
     return calls.find((call) => call !== undefined) ?? [];
   });
 }

@@ -2,7 +2,7 @@
  * What the analysis of a dependency alone tells its importers. Each result is computed once, until a file
  * changes.
  */
-import { onceByKey } from '../../../support/memoize.ts';
+import { onceByKey, oncePer } from '../../../support/memoize.ts';
 import { MAX_STEPS_TO_REFINE } from '../../coverage-limits.ts';
 import type { Check, CheckReport } from '../../checks/check.ts';
 import type { FindingKind, KindAndDetail } from '../../checks/finding-kind.ts';
@@ -27,6 +27,9 @@ import {
 } from '../../selection/scope.ts';
 import { withinStack } from '../../../support/syntax/within-stack.ts';
 import { reachability } from '../../../support/work-list.ts';
+import { demandOf } from '../callers/demand.ts';
+import { Publishers } from '../callers/publishers.ts';
+import { obligationsIn, type Obligations } from '../callers/obligations.ts';
 import type { Footprint } from '../../result.ts';
 import { footprintOf } from '../footprint.ts';
 import { runChecks, type Environment, type Run } from './run-checks.ts';
@@ -41,6 +44,8 @@ interface Contract {
   readonly hasTransaction: boolean;
   /** Whether it is analysed without the values that its importers pass. */
   readonly isSelfContained: boolean;
+  /** What it leaves to its callers. */
+  readonly obligations: Obligations;
   /** The offsets of its calls that begin a transaction, perhaps through an adapter, which it also ends. */
   readonly transactions: ReadonlySet<number>;
   /** The mistakes that it reports, or that one of its own imports does. */
@@ -93,6 +98,7 @@ function contractFrom(run: Run): Contract {
   return {
     hasTransaction: hasTransaction(run),
     isSelfContained: run.wiringFiles.length === 0 && !needsWiring(run),
+    obligations: obligationsIn(run),
     transactions: new Set(begins),
     mistakes: new Set(reports.flatMap(mistakeKeysOf)),
     unknownSettings: new Set(Array.from(run.unknownSettings.keys(), ({ start }) => start)),
@@ -137,6 +143,39 @@ function hasKafkaTransaction(file: string, scope: ProjectScope): boolean {
   const module = loadModule(file, scope.parser);
   if (!module || (scanFile(file).spelling.isKafkaLike && !rollsBack(module))) return true;
   return withinStack(() => contractOf(module, scope)?.hasTransaction) ?? true;
+}
+
+export const publishersIn = perScope(
+  (scope): Publishers =>
+    new Publishers(scope, {
+      hasTransaction: (file) => hasKafkaTransaction(file, scope),
+      hasUnknownSettings: (module) =>
+        withinStack(() => contractOf(module, scope))?.unknownSettings.size !== 0,
+      obligationsOf: (module, isSkipped) =>
+        withinStack(() =>
+          isSkipped
+            ? obligationsIn(runWithContracts(module, { ...scope, isSkipped }))
+            : contractOf(module, scope)?.obligations,
+        ),
+    }),
+);
+
+/** The mistakes in a producer's settings that a module reveals, if only through a harmless call. */
+export const settingMistakesIn = perScope((scope) =>
+  oncePer((module: IrModule): readonly SettingMistake[] => {
+    const text = readSource(module.file) ?? '';
+    const demand = demandOf({ file: module.file, text, lower: () => module }, publishersIn(scope));
+    const contract = demand?.isNeeded
+      ? contractFrom(runInProject(module, text, { ...scope, isSkipped: () => false }))
+      : contractOf(module, scope);
+    return contract?.settingMistakes ?? [];
+  }),
+);
+
+/** Whether no function of a file can break what its publishers leave to their callers. */
+export function isHarmlessCaller(subject: Subject, scope: ProjectScope): boolean {
+  const demand = demandOf(subject, publishersIn(scope));
+  return demand?.isNeeded !== undefined && demand.hazards.length === 0;
 }
 
 /**
@@ -194,8 +233,12 @@ export function sharedRun(module: IrModule, text: string, environment: Environme
   const known = resultsIn(environment)(module.file);
   // Caches the module, so that its importers need not parse it again.
   loadModule(module.file, environment.parser, module);
-  const earlier = known.run && haveSameLocations(known.run.project.linted, module) ? known.run : undefined;
-  const run = earlier ?? runInProject(module, text, environment);
+  const isReusable = (earlier: Run): boolean => {
+    // The map shows harmless callers too, which a run with a demand has skipped.
+    if (timelines && earlier.demand?.isNeeded) return false;
+    return haveSameLocations(earlier.project.linted, module);
+  };
+  const run = known.run && isReusable(known.run) ? known.run : runInProject(module, text, environment);
 
   known.run = undefined;
   known.contract ??= contractFrom(run);
@@ -275,11 +318,15 @@ export function runWithContracts(module: IrModule, environment: Environment, ext
  * Like {@link runWithContracts}. If that run needs the values that its importers pass, the module runs again
  * with them, unless the environment names the wiring files already.
  */
-export function runInProject(module: IrModule, text: string, environment: Environment): Run {
+export function runInProject(module: IrModule, text: string, given: Environment): Run {
+  const subject = { file: module.file, text, lower: () => module };
+  // The map shows harmless callers too, and a fix is verified on a function that it may have made harmless.
+  const isFiltered = !given.timelines && !given.isSkipped && isInProject(given);
+  const environment = { ...given, demand: isFiltered ? demandOf(subject, publishersIn(given)) : undefined };
   const first = runWithContracts(module, environment);
   if (environment.wiringFiles || !isInProject(environment) || !needsWiring(first)) return first;
 
-  const wiringFiles = wiringOf({ file: module.file, text, lower: () => module }, environment);
+  const wiringFiles = wiringOf(subject, environment);
   if (wiringFiles.length === 0) return first;
   const wired = runWithContracts(module, { ...environment, wiringFiles });
   wired.budget.spent += first.budget.spent;

@@ -16,9 +16,9 @@ import { failuresOf, type Failure } from './failures.ts';
 import { lateFailures } from './late-failures.ts';
 import { recordLostErrors } from './lost-errors.ts';
 import { recordOpenTransactions } from './open-transactions.ts';
+import { recordContexts, type OperationContext } from './operation-contexts.ts';
 import { recordOutcomes, type Outcome } from './outcomes.ts';
 import { PendingRecords } from './pending-records.ts';
-import { recordReconnectingCalls } from './reconnecting-calls.ts';
 import { recordRetriedErrors } from './retried-errors.ts';
 
 /** What a call was resolved to. */
@@ -28,7 +28,7 @@ export interface Resolution {
 }
 
 export interface Recordings {
-  readonly reconnectingCalls: Set<Site>;
+  readonly contexts: Map<Site, OperationContext>;
   readonly escapes: Map<Site, Escape>;
   readonly tests: Map<Location, TestRecord>;
   readonly branches: Map<string, ErrorBranch>;
@@ -44,7 +44,7 @@ export interface Recordings {
 }
 
 export const newRecordings = (): Recordings => ({
-  reconnectingCalls: new Set(),
+  contexts: new Map(),
   escapes: new Map(),
   tests: new Map(),
   branches: new Map(),
@@ -90,7 +90,7 @@ export const startRecorders = (context: CheckContext, recordings: Recordings): O
   errorBranches(context, recordings.branches),
   ...recordFailures(context, recordings),
   lateFailures(context),
-  recordReconnectingCalls(context, recordings.reconnectingCalls),
+  recordContexts(context, recordings.contexts),
   recordEscapes(context, recordings.escapes),
   recordLostErrors(context, recordings.escapes),
   recordRetriedErrors(recordings.retried),

@@ -1,8 +1,8 @@
 /* Names the transactions that a run could not check. */
 import type { FileLine } from '../../../analysis/explanation.ts';
-import { analysisOf, examinedFileOf, unreachedCallsOf } from '../../../analysis/index.ts';
+import { analysisOf, concernOfUntraced, examinedFileOf, unreachedCallsOf } from '../../../analysis/index.ts';
 import { splitSpecifier } from '../../../analysis/project/resolution/manifest.ts';
-import type { Begin, Footprint, Omission, UnreachedCall } from '../../../analysis/result.ts';
+import type { Begin, Footprint, Omission } from '../../../analysis/result.ts';
 import { summaryOf, type FileSummary } from '../../../analysis/results/notes/importers.ts';
 import {
   COMPONENT,
@@ -15,7 +15,6 @@ import {
   untracedIn,
   type UncheckedTransaction,
 } from '../../../analysis/results/notes/unchecked-transactions.ts';
-import { isRiskyCall } from '../../../analysis/results/notes/risky-calls.ts';
 import { scanFile } from '../../../analysis/project/file-scan.ts';
 import { realPathOf } from '../../../analysis/project/file-system.ts';
 import { importersOf } from '../../../analysis/project/package-index.ts';
@@ -115,22 +114,29 @@ export class UncheckedNotes {
     begins: readonly Begin[],
     followed: ReadonlySet<string>,
     hasNoNote: (name: string) => boolean,
-    isRisky: (call: Pick<UnreachedCall, 'at' | 'callee'>) => boolean,
   ): Note[] {
     const sources = new Map(this.#importers.map((place) => [place.file, place]));
     const searched = new Map(this.#importers.map((place) => [place.file, searchedFileOf(place)]));
     const all = unfollowedCalls(searched, begins, followed).filter(({ at }) =>
       hasNoNote(sources.get(at.file)?.name ?? ''),
     );
-    // A call with a `target` seems to run that transaction. One without is an untraced send.
-    const calls = all.flatMap(({ at, name, target }) => (target ? { at, callee: { name, at: target } } : []));
+    // A call with a `target` seems to run that transaction, and gets a note only if it can do harm. One
+    // without is an untraced send, and always gets one.
+    const harmful = all.flatMap(({ at, name, target }) => {
+      const source = sources.get(at.file)?.source;
+      const concern =
+        target &&
+        source &&
+        concernOfUntraced({ name, line: at.line, target: target.file }, contextOf(source));
+      return concern ? { at, concern, callee: { name, at: target } } : [];
+    });
     const isLinked = (file: string, target: string): boolean => {
       const place = sources.get(file);
       return place !== undefined && isLinkedTo(place, target);
     };
     return this.#callerNotes([
       ...all.flatMap(({ at, name, target }) => (target ? [] : { at, cause: untracedSend(name) })),
-      ...untracedCallNotes(calls.filter(isRisky), this.#checked, isLinked),
+      ...untracedCallNotes(harmful, this.#checked, isLinked),
     ]);
   }
 
@@ -159,14 +165,11 @@ export class UncheckedNotes {
         ({ name }) => hasNoNote(name) && !isComponent(name),
       );
       notes.push(...unresolvedImportNotes(withoutNote, begins));
-      const isRisky = (call: Pick<UnreachedCall, 'at' | 'callee'>): boolean =>
-        isRiskyCall(call, footprints, this.files.get(call.at.file)?.parser);
+      notes.push(...this.#untracedCallNotes(begins, followed, hasNoNote));
       const unreached = this.#importers
         .filter(({ name }) => hasNoNote(name))
-        .flatMap(({ source }) => unreachedCallsOf(begins, followed, contextOf(source)))
-        .filter(isRisky);
+        .flatMap(({ source }) => unreachedCallsOf(followed, contextOf(source)));
       notes.push(...this.#callerNotes(unreachedCallNotes(unreached, this.#checked)));
-      notes.push(...this.#untracedCallNotes(begins, followed, hasNoNote, isRisky));
     }
     notes.push(...this.#callerNotes(omissionNotes(this.#omissions, this.#checked)));
     notes.push(...this.#decorators, ...unsearchedImporterNotes(this.#importers));

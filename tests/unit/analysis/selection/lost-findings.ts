@@ -15,7 +15,12 @@ import { sourceOf } from '../../../harness/source-of.ts';
 const parser = { parseForESLint } as Parser;
 
 /** The reasons that claim that there is nothing to find. */
-const CLAIMS: readonly SkipReason[] = ['no-client-dependency', 'no-transaction', 'transaction-not-used'];
+const CLAIMS: readonly SkipReason[] = [
+  'no-client-dependency',
+  'no-transaction',
+  'transaction-not-used',
+  'harmless-caller',
+];
 
 const findingsIn = (analysis: Analysis | undefined): string[] =>
   analysis?.findings.map(({ kind, node }) => `${kind} on line ${node.loc.start.line}`) ?? [];

@@ -14,6 +14,7 @@ import {
   MISTAKE,
   TestProject,
 } from '../../../harness/linted-project.ts';
+import { transaction } from '../../../harness/twins.ts';
 
 const WRONG = mistake(KAFKA_MODULE);
 
@@ -101,6 +102,8 @@ it('the gate says why a file is not analysed', () => {
     'orders.js': caller("import { atomically } from './kafka.js';"),
     'orders.test.js': WRONG,
     'topic.js': "import { TOPIC } from './kafka.js';",
+    'bus.js': `${KAFKA_MODULE} export async function publish(messages) { try { ${transaction()} } catch { process.exit(1); } }`,
+    'harmless.js': "import { publish } from './bus.js'; export const place = (order) => publish(order);",
     'sum.js': 'export const sum = (a, b) => a + b;',
     'runner.js': `${runnerSource('kafkajs').split('\n', 3).join('\n')}\n${WRONG}`,
     'large.js': `${WRONG}//${'x'.repeat(2_000_000)}`,
@@ -118,7 +121,7 @@ it('the gate says why a file is not analysed', () => {
     reasonFor(withoutClient, 'sum.js'),
     reasonFor(project, 'sum.js'),
     reasonFor(project, 'topic.js'),
-    ...['runner.js', 'large.js', 'bundle.js', 'minified.js', 'compiled.js'].map((file) =>
+    ...['harmless.js', 'runner.js', 'large.js', 'bundle.js', 'minified.js', 'compiled.js'].map((file) =>
       reasonFor(project, file),
     ),
   ]).toEqual(Object.keys(SKIP_REASONS));

@@ -107,7 +107,7 @@ describe('a member of an import', () => {
   };
 
   it('is no publisher because its parameter is named like one', () => {
-    expect(projectOf(files).lint('service.js')).toEqual([]);
+    expect(skipReasonOf(...inputOf(projectOf(files), 'service.js'))).toBe('harmless-caller');
   });
 
   it('causes no search for that parameter in a large package', () => {

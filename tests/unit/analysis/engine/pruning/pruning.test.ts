@@ -114,7 +114,7 @@ describe('a retry in the last handler of a dispatcher', () => {
   it('gets only a note among 120 handlers', async () => {
     expect(await checkDispatcher(120)).toMatchObject({
       reports: [],
-      notes: [{ line: 2, reason: 'step-limit' }],
+      notes: [{ line: 3, reason: 'step-limit' }],
     });
   });
 });

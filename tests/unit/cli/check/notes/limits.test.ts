@@ -89,7 +89,7 @@ const CLEAN: Outcome = { code: 0, reports: [], notes: [] };
 
 describe('a call that is not traced to its publisher', () => {
   const noteOn = (place: string, method: string, target: string, cause: string): string =>
-    `${place} step-limit: This call may lead to the transaction of \`${method}()\` at ${target}. It is not checked, because ${cause}. Make sure that a failed call is not repeated, and leads to a new producer or an exit. To have that checked, import the publisher's class there, and annotate the receiver with it.`;
+    `${place} step-limit: This call may lead to the transaction of \`${method}()\` at ${target}. It is not checked, because ${cause}. Make sure that a call is not repeated after a failed commit. To have that checked, import the publisher's class there, and annotate the receiver with it.`;
 
   const subclasses = (
     method: string,
@@ -133,7 +133,7 @@ describe('a call that is not traced to its publisher', () => {
 
     expect(await outcomeOf({ ...files, 'second.js': files['caller.js'] ?? '' })).toEqual(
       noted(
-        "bus.js:2 step-limit: 2 calls may lead to the transaction of `create()` at bus.js:2: caller.js:2 and second.js:2. They are not checked, because the publisher is too many imports away. Make sure that a failed call is not repeated, and leads to a new producer or an exit. To have that checked, import the publisher's class there, and annotate the receiver with it.",
+        "bus.js:2 step-limit: 2 calls may lead to the transaction of `create()` at bus.js:2: caller.js:2 and second.js:2. They are not checked, because the publisher is too many imports away. Make sure that a call is not repeated after a failed commit. To have that checked, import the publisher's class there, and annotate the receiver with it.",
       ),
     );
   });
@@ -248,9 +248,7 @@ describe('a call that is not traced to its publisher', () => {
     ],
   ])('has a note if the file that injects it %s', async (_, filesWith, few, many) => {
     expect(await outcomeOf(filesWith(few))).toEqual(reported('caller.js:1 no-replay-after-commit'));
-    // The costly file may have a note of its own too.
-    const { code, reports, notes } = await outcomeOf(filesWith(many));
-    expect({ code, reports, notes: notes.filter((note) => !note.startsWith('main.js')) }).toEqual(
+    expect(await outcomeOf(filesWith(many))).toEqual(
       noted(
         noteOn(
           'caller.js:1',
@@ -323,11 +321,36 @@ describe('a class that gets different publishers', () => {
     expect(await outcomeOf(files)).toEqual(reported('main.js:4 no-replay-after-commit'));
   });
 
-  it('has a note if the first callers pass their own functions', async () => {
+  it('has only the note on an untraced call if the first callers pass their own functions', async () => {
     const own = 'bus: { announceOrder: (rows) => new Bus().announceOrder(rows) }';
 
     expect(await outcomeOf({ ...FILES, 'main.js': creating(own, own, AUDITED) })).toEqual(
-      noted(noteOn('main.js:4')),
+      noted(
+        'job.js:4 unfollowed-call: This `announceOrder()` seems to run the transaction at main.js:2, but was not traced there, so its callback and its error handling are not checked. Make sure that a call is not repeated after a failed commit.',
+      ),
+    );
+  });
+
+  it('names a caller that is not checked itself by its relative path', async () => {
+    const folder = project({
+      'package.json': MANIFEST,
+      'kafka.js': PUBLISHER,
+      ...FILES,
+      'main.js': creating(PLAIN, PLAIN, AUDITED),
+    });
+
+    expect((await checked(folder, 'job.js')).notes[0]?.message).toContain('those at main.js:4.');
+  });
+
+  it('is reported once its publishers are declared, as the note advises', async () => {
+    const type = "import('./bus.js').Bus";
+    const job = FILES['job.js'].replace(
+      'constructor',
+      `/** @param {{ bus: ${type}, audit?: ${type} }} options */ constructor`,
+    );
+
+    expect(await outcomeOf({ ...FILES, 'job.js': job, 'main.js': creating(PLAIN, PLAIN, AUDITED) })).toEqual(
+      reported('job.js:4 no-replay-after-commit'),
     );
   });
 });

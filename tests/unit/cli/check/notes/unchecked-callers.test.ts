@@ -65,6 +65,10 @@ export async function publish(messages) {
   try { await producer.connect(); ${transaction()} } finally { await producer.disconnect(); }
 }`;
 
+const QUEUED_BUS = `${BUS.replace('export async function publish', 'async function write')}
+let tail = Promise.resolve();
+export function publish(messages) { const result = tail.then(() => write(messages)); tail = result.catch(() => {}); return result; }`;
+
 /** Statements with more paths than the analysis of a caller follows. */
 const COSTLY = Array.from(
   { length: 150 },
@@ -89,41 +93,43 @@ export function deadline(ms) { const timer = new AbortController(); setTimeout((
     ),
   });
 
-  expect(notes).toContain('This code may lead to a transaction, but has more steps');
+  expect(notes).toContain('the transaction of `publish()`');
   expect(notes).not.toContain('deadline');
 });
 
 it.each([
-  ['in a `catch()`', 'await locate().publishOrder(order).catch(() => locate().publishOrder(order));'],
-  ['in a loop', 'while (true) try { return await locate().publishOrder(order); } catch {}'],
-  ['by a wrapper', 'await retry(() => locate().publishOrder(order));'],
-])('notes an untraced call that may be retried %s', async (_, body) => {
-  const notes = await notesOn({ ...SERVICE, 'a.js': `export async function place(order) { ${body} }` });
-
-  expect(notes).toEqual([
-    expect.stringMatching(/^a\.js:1 This `publishOrder\(\)` seems to run the transaction/),
-  ]);
-});
-
-it('notes any untraced call of a publisher that leaves the recovery to its callers', async () => {
+  ['.catch((error) => console.error(error))', false],
+  ['', true],
+])('notes an untraced call only if it can fail: `publish(text)%s`', async (handler, isNoted) => {
   const notes = await noteTextsOn({
-    'bus.js': `${KAFKAJS} const producer = make(); await producer.connect();
-export async function publishOrder(messages) { ${transaction()} }`,
-    'a.js': untraced('console.error(error);'),
+    'bus.js': QUEUED_BUS,
+    'log.js': `import { publish } from './bus.js';
+export async function emitActionLog(text) { return publish(text)${handler}; }
+export async function retry(text) { try { await emitActionLog(text); await text.save(); } catch { await emitActionLog('failed'); } }`,
+    'entities.js': `import { publish } from './bus.js';
+async function createAll(context, rows) { await context.emitActionLog('start'); await publish(rows); return rows; }
+export async function create(context, rows) { try { return (await createAll(context, rows)).length; } catch { await createAll(context, []); } }`,
   });
 
-  expect(notes).toContain('This `publishOrder()` seems to run the transaction');
+  expect(notes.includes('emitActionLog')).toBe(isNoted);
 });
 
-it('lists all callers that were cut in one note', async () => {
-  const caller = costlyCaller(
-    "import { publish } from './bus.js';",
-    `${COSTLY}\nawait publish(await remote.next());`,
-  );
+it.each([
+  ['reset();', false],
+  ['', true],
+])('asks a costly caller to recover only if no layer does: `%s`', async (recovery, isAsked) => {
+  const notes = await noteTextsOn({
+    'bus.js': `${KAFKAJS}
+let producer = make();
+export const reset = () => { producer = make(); };
+export async function publish(messages) { await producer.connect(); ${transaction()} }`,
+    'layer.js': `import { publish, reset } from './bus.js';
+export async function announce(text) { try { await publish(text); } catch (error) { ${recovery} throw error; } }`,
+    'probe.js': `${costlyCaller("import { announce } from './layer.js';", `await report(await remote.next());\n${COSTLY}`)}
+async function report(text) { await announce(text); remote.register(announce); }`,
+  });
 
-  expect(await notesOn({ ...SERVICE, 'bus.js': BUS, 'a.js': caller, 'b.js': caller })).toEqual([
-    'a.js:3 2 callers that may lead to a transaction are not fully checked, because they have more steps than the analysis follows: a.js:3 and b.js:3. Make sure that a failed call is not repeated, and leads to a new producer or an exit.',
-  ]);
+  expect(notes.includes('each error leads to a new producer')).toBe(isAsked);
 });
 
 it('does not miss a recovery because an abortable error escapes after a failed abort', async () => {

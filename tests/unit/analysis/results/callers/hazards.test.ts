@@ -1,22 +1,62 @@
-/* A caller in another file is executed together with its publisher. */
+/* The filter of harmless callers only saves work: with it and without it, the reports are the same. */
 import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
 import { describe, expect, it } from 'vitest';
-import { analysisOf } from '../../../../../src/analysis/index.ts';
-import { TestProject } from '../../../../harness/linted-project.ts';
+import { VARIANTS, writeVariant } from '../../../../../scripts/compare/services.ts';
+import { analysisOf, skipReasonOf } from '../../../../../src/analysis/index.ts';
+import { asOneRun } from '../../../../../src/analysis/project/snapshot.ts';
+import { CALLER_FILTER } from '../../../../../src/analysis/results/callers/demand.ts';
+import { invoked } from '../../../../harness/invoked.ts';
+import { filesIn, labelledProjects } from '../../../../harness/labelled-projects.ts';
 import { sourceOf } from '../../../../harness/source-of.ts';
+import { TestProject } from '../../../../harness/linted-project.ts';
 import { KAFKAJS, transaction } from '../../../../harness/twins.ts';
 
 type Texts = Record<string, string>;
 
-function findingsIn(files: Texts): string[] {
+/** Analyses a new copy of the files, since results are cached for each folder. */
+async function analysed(files: Texts, isOn: boolean) {
   const { root: cwd } = new TestProject(files);
-  const findings = Object.entries(files).flatMap(([name, text]) => {
-    const context = { filename: join(cwd, name), cwd, settings: {} };
-    const analysis = analysisOf(sourceOf(text, context.filename), context);
-    return analysis?.findings.map(({ kind, node }) => `${name}:${node.loc.start.line} ${kind}`) ?? [];
-  });
-  return findings.sort();
+  const [findings, skipped] = [[] as string[], [] as string[]];
+  CALLER_FILTER.isOn = isOn;
+  try {
+    await asOneRun(() => {
+      for (const name of globSync('**/*.{js,mjs,cjs,ts,mts,cts}', { cwd }).sort()) {
+        const context = { filename: join(cwd, name), cwd, settings: {} };
+        const source = sourceOf(files[name] ?? '', context.filename);
+        const analysis = analysisOf(source, context);
+        if (skipReasonOf(source, context) === 'harmless-caller') skipped.push(name);
+        for (const { line } of analysis?.harmlessFunctions ?? []) skipped.push(`${name}:${line}`);
+        for (const { kind, node } of analysis?.findings ?? []) {
+          findings.push(`${name}:${node.loc.start.line} ${kind}`);
+        }
+      }
+    });
+  } finally {
+    CALLER_FILTER.isOn = true;
+  }
+  return { findings: findings.sort(), skipped };
 }
+
+async function compared(files: Texts) {
+  const filtered = await analysed(files, true);
+  // If nothing was skipped, a second analysis would be the same one.
+  expect(filtered.skipped.length > 0 ? await analysed(files, false) : filtered).toEqual({
+    findings: filtered.findings,
+    skipped: [],
+  });
+  return filtered;
+}
+
+it.each(labelledProjects)('$name keeps its findings', async ({ files }) => {
+  await compared(files);
+});
+
+it.each(VARIANTS)('$folder keeps its findings', async (variant) => {
+  const { root } = new TestProject({});
+  writeVariant(variant, root);
+  await compared(filesIn(join(root, variant.folder)));
+});
 
 const UNLOCKED = `${KAFKAJS}
 let producer = make();
@@ -50,7 +90,7 @@ const OVERLAPPING = 'await Promise.all(order.map((line) => publish(line)));';
 const layerWith = (handler: string): string =>
   `export async function publish(order) { try { await run(order); } catch (error) { ${handler} } }`;
 
-describe('a caller is reported', () => {
+describe('a caller is executed', () => {
   it.each([
     ['replay', projectWith('complete', RETRYING)],
     ['replay', projectWith('complete', 'await publish(order).catch(() => publish(order));')],
@@ -100,20 +140,20 @@ describe('a caller is reported', () => {
     ],
     ['concurrent', projectWith('unlocked', OVERLAPPING)],
     ['swallowed', projectWith('keeping', LOGGING)],
-  ])('for a finding of the kind %s (%#)', (kind, files) => {
-    expect(findingsIn(files)).toEqual([`caller.js:2 ${kind}`]);
+  ])('for a finding of the kind %s (%#)', async (kind, files) => {
+    expect((await compared(files)).findings).toEqual([`caller.js:2 ${kind}`]);
   });
 });
 
-it('executes a caller that repeats a call which hides its failure, and then confirms the records', () => {
+it('executes a caller that repeats a call which hides its failure, and then confirms the records', async () => {
   const body = 'await again(async () => { await publish(order); await db.markSent(order); });';
-  const findings = findingsIn(projectWith('complete', body, layerWith('console.error(error);')));
+  const { findings } = await compared(projectWith('complete', body, layerWith('console.error(error);')));
 
   expect(findings).toEqual(['caller.js:2 ignored-failure', 'caller.js:2 replay']);
 });
 
-it('executes a file that aborts for the publisher which imports it', () => {
-  const findings = findingsIn({
+it('executes a file that aborts for the publisher which imports it', async () => {
+  const { findings } = await compared({
     'session.ts': `${KAFKAJS}
 import type { Transaction } from 'kafkajs';
 import { recover } from './recovery.js';
@@ -138,7 +178,7 @@ export async function recover(session: Session) {
   expect(findings).toEqual(['recovery.ts:3 abortable-test']);
 });
 
-describe('a caller is accepted', () => {
+describe('a caller is skipped', () => {
   it.each([
     ['that only logs', projectWith('complete', LOGGING)],
     [
@@ -153,7 +193,24 @@ describe('a caller is accepted', () => {
     ],
     ['behind a layer that exits', projectWith('keeping', LOGGING, layerWith('process.exit(1);'))],
     ['behind a layer that queues', projectWith('unlocked', OVERLAPPING, LOCK)],
-  ])('%s', (_, files) => {
-    expect(findingsIn(files).filter((finding) => finding.startsWith('caller.js'))).toEqual([]);
+  ])('%s', async (_, files) => {
+    expect((await compared(files)).skipped).toContain('caller.js');
+  });
+
+  it('by the rules, but not by `map`, and `explain` says why', async () => {
+    const { root } = new TestProject(projectWith('complete', LOGGING));
+
+    expect((await invoked(['explain', 'caller.js'], root)).out).toContain(
+      'caller.js is not analysed, because the publishers that it may call recover by themselves',
+    );
+    expect((await invoked(['map', 'caller.js'], root)).out).toContain('commit');
+  });
+
+  it('beside a function that is executed', async () => {
+    const files = projectWith('complete', `${RETRYING} }\nexport async function cancel(order) { ${LOGGING}`);
+    const { out } = await invoked(['explain', 'caller.js'], new TestProject(files).root);
+
+    expect(await compared(files)).toEqual({ findings: ['caller.js:2 replay'], skipped: ['caller.js:3'] });
+    expect(out).toMatch(/The rules skip each of these functions, because .*:\n {2}caller.js:3\n/);
   });
 });
