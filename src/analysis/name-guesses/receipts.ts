@@ -70,18 +70,18 @@ export const looksLikePayload = (name: string): boolean =>
   );
 
 const PREPARING_VERBS =
-  /^(?:encode|decode|seriali[sz]e|compress|enrich|transform|convert|normali[sz]e|build|lookup)$/;
+  /^(?:encode|decode|seriali[sz]e|compress|enrich|transform|convert|normali[sz]e|build|lookup|parse|validate)$/;
 const GUARDING_VERBS =
   /^(?:authenticate|validate|verify|check|assert|parse|claim|lock|acquire|release|unlock)$/;
 
 /** `await enrich(order)` only prepares the records, if its result is read. */
 export const looksLikePreparation = (name: string): boolean => PREPARING_VERBS.test(wordsIn(name)[0] ?? '');
 
-/** `verifySignature(request)` and `await claim(row)` only guard the work, and are none themselves. */
+/** `verifySignature(request)` and `await claim(row)` only guard the work on their input. */
 export const looksLikeGuard = (name: string): boolean => GUARDING_VERBS.test(wordsIn(name)[0] ?? '');
 
 /** After `await sendMail(row)`, `markSent(row)` is about the mail. This can remove a report of a receipt. */
 export const looksLikeDelivery = (name: string): boolean =>
-  /^(?:send|deliver|notify)$/.test(wordsIn(name)[0] ?? '');
+  /^send (?:\w+ )?(?:e?mail|sms)$/.test(wordsIn(name).join(' '));
 
 export const looksLikeId = (name: string): boolean => /^(?:id|key)s?$/.test(wordsIn(name).at(-1) ?? '');

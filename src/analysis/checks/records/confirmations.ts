@@ -36,11 +36,11 @@ const argumentsInChain = ({ values }: Interpreter, { state, receiver, args }: In
   ...args.map((arg) => structuralValueOf(values, state, arg)),
 ];
 
-/** The constant strings in a value, and the names of its keys and of constants such as `Status.SENT`. */
+/** The constant strings in a value, and the names of its keys and of constants such as `Status.Sent`. */
 function textsIn(value: Value): string[] {
   if (value.kind !== 'term') return [constantTextOf(value) ?? ''];
   if (value.op === 'data') return [...value.name.split(','), ...value.args.flatMap(textsIn)];
-  if (value.op === 'field' && value.name === value.name.toUpperCase()) return [value.name];
+  if (value.op === 'field' && /^[A-Z]/.test(value.name)) return [value.name];
   // `strings` is the text of a tagged template, which may be SQL.
   const isText = value.op === 'template' || value.op === '+' || nameIn(value, 'operator') === 'strings';
   return isText ? [value.args.flatMap(textsIn).join('?')] : [];

@@ -19,7 +19,7 @@ import type { RecordSources } from './record-sources.ts';
 /** A call or a write that may change something outside the entry point. */
 interface Work {
   readonly isAwaited: boolean;
-  /** It sends its data to someone, as `sendMail(row)` does. */
+  /** It sends its data to a person, as `sendMail(row)` does. */
   readonly isDelivery: boolean;
   /** What its arguments are computed from. */
   readonly data: Set<Value>;
@@ -60,8 +60,9 @@ export class OtherWork {
     const { state, site, args, receiver, code } = call;
     if (!state.isOnSuccessPath || !code || isOnRequest(callee)) return;
     const name = pathOfCall(callee, call).at(-1) ?? '';
-    if (onlyLogsOrWaits(callee, call) || looksLikeGuard(name) || onlyReads(name, call)) return;
-    this.note(state, site, [receiver, ...args], {
+    if (onlyLogsOrWaits(callee, call) || onlyReads(name, call)) return;
+    // A guard that is awaited may still be the purpose of a route, as `await verifyEmail(token)` is.
+    this.note(state, site, looksLikeGuard(name) ? [] : [receiver, ...args], {
       isAwaited: code.isAwaited,
       isDelivery: looksLikeDelivery(name),
     });

@@ -90,12 +90,12 @@ export class PathComparison {
   }
 
   /** Whether a receipt is for the records, and not for the other work of the entry point. */
-  #isForRecords(origin: ErrorOrigin, { kind, isForwarded, mayBeOwnWork }: Receipt): boolean {
+  #isForRecords(origin: ErrorOrigin, { kind, isForwarded }: Receipt): boolean {
     if (kind === 'response' || kind === 'job' || kind === 'callback') {
       return !this.effects.otherWork.existsBeside(beginOf(origin));
     }
     // `publish(row); markSent(row)` outweighs an update of the row, but not `sendMail(row)`.
-    return !this.#hasOtherWorkOnSource(origin, isForwarded && !mayBeOwnWork ? 'deliveries' : undefined);
+    return !this.#hasOtherWorkOnSource(origin, isForwarded ? 'deliveries' : undefined);
   }
 
   /** The receipts that follow the commit of the failed transaction. */

@@ -169,6 +169,13 @@ describe('work that a loop or a listener starts', () => {
     ["createInterface({ input: process.stdin }).on('line', publish);"],
   ]);
 
+  // knownMiss: the listener's first call is judged by its name, whichever stream it is made on.
+  it.fails('reports a `data` listener that ends another stream', () => {
+    const code = program("stream.on('data', async (row) => { other.destroy(); await publish(row); });");
+
+    expect(messageTextsOf(code)).toHaveLength(1);
+  });
+
   it.each([
     [
       "stream.on('data', publish);",

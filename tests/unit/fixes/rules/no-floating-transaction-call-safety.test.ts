@@ -19,12 +19,12 @@ describe('waiting for a commit', () => {
 describe('waiting for a promise that was dropped', () => {
   itFixesOnly('no-floating-transaction-call', (work) => `${KAFKAJS}\n${inSupervisedTransaction(work)}`, {
     suggested: [
-      ['tx.send({ messages: [...m] }); console.info(m);'],
+      ['tx.send({ topic: "t", messages: [...m] }); console.info(m);'],
       ['m.map(async (record) => { await tx.send(await o.enriched(record)); });'],
     ],
     unsafe: [
       // What others have put there meanwhile would be lost.
-      ['tx.send({ messages: [...m] }); m.length = 0;'],
+      ['tx.send({ topic: "t", messages: [...m] }); m.length = 0;'],
       // They wait for what follows.
       ['m.map(async () => { await tx.send(await o.queue.take()); }); o.queue.push(m);'],
       // After a failure it would never be settled.

@@ -148,11 +148,11 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
         },
       ],
     },
-    {
-      name: 'reads what may be a stream with `for await`',
+    ...['parser.parseFile(file)', 'await parser.openFile(file)'].map((rows) => ({
+      name: `reads ${rows}, which may be a stream, with \`for await\``,
       diff: kafkajs(`
  export async function publish(parser, file) {
-   const rows = parser.parseFile(file);
+   const rows = ${rows};
    const transaction = await producer.transaction();
    try {
 -    rows.forEach(async (value) => {
@@ -178,7 +178,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
           ],
         },
       ],
-    },
+    })),
     {
       name: 'offers to go through the items one by one',
       diff: kafkajs(`

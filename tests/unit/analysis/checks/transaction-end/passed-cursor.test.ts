@@ -57,3 +57,8 @@ it('asks to read the failed record again', () => {
     'This handler drops errors from `commit()` (line 8), so `saveCursor()` on line 16 moves past the failed records in the next iteration. After a failure, go on to no later record: read again from the last saved position, now or in the next run (readers must skip duplicates).',
   ]);
 });
+
+// knownMiss: with further data, each row may have a cursor of its own.
+it.fails('reports a cursor that is saved with a time', () => {
+  expect(messageTextsOf(withReceipt('await db.saveCursor({ id: row.id, at: new Date() });'))).toHaveLength(1);
+});
