@@ -13,7 +13,7 @@ import { relevanceOf } from '../../selection/relevance.ts';
 import { functionsTestingErrors } from './error-tests.ts';
 import { withCaughtErrors, type CallerLayer } from './layers.ts';
 import { Obligation, OPEN_ENDED } from './obligations.ts';
-import { mayEndInReceipt, mayPrecedeReceipt } from './receipt-calls.ts';
+import { mayConfirmAfterRethrow, mayEndInReceipt, mayPrecedeReceipt } from './receipt-calls.ts';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.ts';
 import { callsAfter, isLocalCall, isLogging, maySwallowErrors, type CallUse } from './uses.ts';
 
@@ -80,11 +80,14 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
   }
 
   /** Whether a receipt may follow, or a framework may take the end of the function for one. */
-  function mayBeConfirmed(use: CallUse): boolean {
+  function mayBeConfirmed(use: CallUse, obligations: number): boolean {
     const { call, fn } = use;
     if (!use.passes && call.isDiscarded && !call.isAwaited) return false; // nothing waits for it
     if (!layer.isNearPublisher(use)) return false;
-    return mayPrecedeReceipt(use) || mayEndInReceipt(use, fn.decorators.length > 0);
+    if (withCaughtErrors(use, obligations) & Obligation.DoubtReturn) {
+      return mayPrecedeReceipt(use) || mayEndInReceipt(use, fn.decorators.length > 0);
+    }
+    return mayConfirmAfterRethrow(use) && mayPrecedeReceipt(use);
   }
 
   function kindOf(use: CallUse, obligations: number): Concern | undefined {
@@ -97,7 +100,8 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
     if (mayFail && fn.decorators.some(mayWrap)) return 'wrapper';
     if (obligations & Obligation.Serialise && !isSequential(use)) return 'overlap';
     if (obligations & Obligation.HandleErrors && mayTestError(use)) return 'error-test';
-    if (withCaughtErrors(use, obligations) & Obligation.DoubtReturn && mayBeConfirmed(use)) return 'receipt';
+    const mayFollowFailure = obligations & (Obligation.HandleErrors | Obligation.DoubtReturn);
+    if (mayFollowFailure && mayBeConfirmed(use, obligations)) return 'receipt';
     // A script may publish before it has connected.
     return runs && fn.depth === 0 && layer.importsPublisher ? 'start-up' : undefined;
   }

@@ -10,8 +10,9 @@ import { allInstructionsOf, calleeNameOf } from '../../ir/uses.ts';
 import { looksLikeAlert } from '../../name-guesses/alerts.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
 import { looksLikeCallback } from '../../name-guesses/clients.ts';
+import { confirmationNamedBy } from '../../name-guesses/receipts.ts';
 import { looksLikeResponse } from '../../name-guesses/responses.ts';
-import { callsAfter, callsIn, isLogging, type CallUse } from './uses.ts';
+import { callsAfter, callsIn, hasFinally, isLogging, type CallUse } from './uses.ts';
 
 /** A parameter's register, a variable of an enclosing function, or an instruction that gets new data. */
 type Source = Register | object;
@@ -87,3 +88,10 @@ export function mayPrecedeReceipt(use: CallUse): boolean {
     return [...args, ...receiver].some((source) => published.includes(source));
   });
 }
+
+/**
+ * Whether a receipt may follow although the function passes the error on: in a `finally`, or when a caller's
+ * loop calls it again and it moves a cursor.
+ */
+export const mayConfirmAfterRethrow = (use: CallUse): boolean =>
+  hasFinally(use) || callsAfter(use).some(({ path }) => confirmationNamedBy(path, [])?.kind === 'position');

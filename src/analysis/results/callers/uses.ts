@@ -98,15 +98,23 @@ export function hidesErrors({ call, block, fn }: CallUse, { functions }: IrModul
   return handler.blocks.every((next) => onlyLogs(next, handler)) && chainedTo(chained, fn) === undefined;
 }
 
+/** The blocks that start the `catch` and `finally` clauses around a block. */
+const handlersAround = (block: Block): Block[] =>
+  [...reachableFrom([block], ({ handler }) => (handler ? [handler] : []))].slice(1);
+
+/** Whether a `finally` clause runs after a call has failed. */
+export const hasFinally = ({ block }: CallUse): boolean =>
+  handlersAround(block).some(({ instructions }) =>
+    instructions.some((code) => code.op === 'catch' && code.isFinally),
+  );
+
 /** Whether a handler of a call's errors may lead to the code that follows a success. */
 export function goesOnAfterError({ call, block, fn }: CallUse): boolean {
   if (!call.isAwaited) return chainedTo(call, fn)?.path.at(-1) === 'catch';
   // A `finally` block is a handler too, but it throws the error again.
   const catches = ({ instructions }: Block): boolean =>
     instructions.some((code) => code.op === 'catch' && !code.isFinally);
-  const handlers = [...reachableFrom([block], ({ handler }) => (handler ? [handler] : []))]
-    .slice(1)
-    .filter(catches);
+  const handlers = handlersAround(block).filter(catches);
   return [...reachableFrom(handlers, successorsOf)].some(
     ({ terminator }) => terminator.op === 'return' || terminator.op === 'repeat',
   );

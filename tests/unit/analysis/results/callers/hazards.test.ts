@@ -138,6 +138,20 @@ describe('a caller is executed', () => {
       'ignored-failure',
       projectWith('complete', 'try { await publish(order); } finally { await db.markSent(order); }'),
     ],
+    [
+      'ignored-failure',
+      projectWith(
+        'complete',
+        'try { await publish(order); } catch (error) { console.error(error); throw error; } finally { await db.update(order.id, { sent: true }); }',
+      ),
+    ],
+    [
+      'ignored-failure',
+      projectWith(
+        'complete',
+        'async function forward(row) { await publish(row); await db.saveCursor(row.id); } for (const row of await db.rows()) await forward(row).catch(console.error);',
+      ),
+    ],
     ['concurrent', projectWith('unlocked', OVERLAPPING)],
     ['swallowed', projectWith('keeping', LOGGING)],
   ])('for a finding of the kind %s (%#)', async (kind, files) => {
