@@ -133,11 +133,6 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'unrelated properties': '-unfinished-batch' },
     cause: 'Any mention of `resolveOffset` in the file is taken to resolve the offsets of the batch.',
   },
-  'incorrect/no-defunct-producer-reuse/bike-stations.mts': {
-    changes: { 'name-promise': '-concurrent', 'try-to-chain': '-concurrent' },
-    cause:
-      "A path goes on to Fastify's `decorate()` after a failed `connect()` whose promise was kept. The route's client is then only inferred.",
-  },
   'incorrect/valid-transaction-call/tree-inventory.js': {
     changes: { 'extract-handler': '+invalid-call' },
     cause:
