@@ -5,6 +5,7 @@
 import { oncePer } from '../../../support/memoize.ts';
 import { encloses } from '../../domain/sites.ts';
 import type { Call, IrFunction, Operand, Register } from '../../ir/instructions.ts';
+import { constantKeyOf } from '../../project/references.ts';
 import { assignedRegisterOf, operandsOf } from '../../ir/liveness.ts';
 import { allInstructionsOf, calleeNameOf } from '../../ir/uses.ts';
 import { looksLikeAlert } from '../../name-guesses/alerts.ts';
@@ -89,9 +90,15 @@ export function mayPrecedeReceipt(use: CallUse): boolean {
   });
 }
 
+/** Whether a call is spelled like `saveCursor(id)` or `set('cursor', id)`. */
+function maySavePosition({ path, args }: Call): boolean {
+  const texts = args.flatMap(({ value }) => constantKeyOf(value) ?? []);
+  return confirmationNamedBy(path, texts)?.kind === 'position';
+}
+
 /**
  * Whether a receipt may follow although the function passes the error on: in a `finally`, or when a caller's
  * loop calls it again and it moves a cursor.
  */
 export const mayConfirmAfterRethrow = (use: CallUse): boolean =>
-  hasFinally(use) || callsAfter(use).some(({ path }) => confirmationNamedBy(path, [])?.kind === 'position');
+  hasFinally(use) || callsAfter(use).some(maySavePosition);

@@ -159,6 +159,26 @@ describe('a caller is executed', () => {
   });
 });
 
+it('executes a caller whose loop moves a cursor under a key past a failed row', async () => {
+  const body = `async function forward(row) { await publish(row); await db.set('cursor', row.id); }
+    for (const row of await db.rows()) await forward(row).catch(console.error);`;
+
+  expect((await compared(projectWith('complete', body))).findings).toEqual(['caller.js:3 ignored-failure']);
+});
+
+// knownMiss: no obligation says that an imported function saves a cursor, so the filter skips the loop.
+it.fails(
+  'executes a loop that goes on after a failure, if an imported function saves the cursor',
+  async () => {
+    const layer = `import { db } from 'acme';
+    export async function publish(row) { await run(row); await db.saveCursor(row.id); }`;
+    const body = 'for (const row of await db.rows()) await publish(row).catch(console.error);';
+    const { findings } = await analysed(projectWith('complete', body, layer), true);
+
+    expect(findings).toEqual(['caller.js:2 ignored-failure']);
+  },
+);
+
 it('executes a caller that repeats a call which hides its failure, and then confirms the records', async () => {
   const body = 'await again(async () => { await publish(order); await db.markSent(order); });';
   const { findings } = await compared(projectWith('complete', body, layerWith('console.error(error);')));
