@@ -18,7 +18,7 @@ export const noBlockedPublisher = createRule({
     flag: {
       problem:
         'After an error from {{call}}, `{{name}}` is not reset, so no later call begins a transaction.',
-      help: 'Reset it in a `finally`, and let the error propagate as before. If the failed records were removed from a buffer, as by `splice()`, put them back at its front in a `catch`.',
+      help: 'Reset it in a `finally`, and let the error propagate as before. If the failed records were removed from a buffer, as by `splice()`, put them back at its front in a `catch` (readers must skip duplicates).',
     },
     queue: {
       problem:
