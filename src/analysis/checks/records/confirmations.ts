@@ -101,15 +101,15 @@ export function confirmationOf(
   if (!named || !(sources.isSource(begin, receiver) || sources.areIn(begin, state, given))) return undefined;
 
   const forwarded = sources.forwardedBy(begin);
-  const inputs = sources
-    .dataIn(state, [receiver, ...given])
-    .filter((part) => ownersOf(part).some((owner) => forwarded.includes(owner)));
+  const data = sources.dataIn(state, [receiver, ...given]);
+  const inputs = data.filter((part) => ownersOf(part).some((owner) => forwarded.includes(owner)));
+  const copied = data.filter((part) => sources.isCopied(begin, part));
   // A loop's element and a message come back unless they are deleted. A request does not, and neither does
   // the user in `publish(user); cache.delete(user.id)` who was just loaded.
   const isRoute = behaviourOf(interpreter.entry).overlap === 'requests';
   const comesBack = (input: Value): boolean =>
     isElement(input) || (!isRoute && (isArgument(input) || isNextRow(interpreter, input)));
-  if (named.mayBeOwnWork && !inputs.some(comesBack)) return undefined;
+  if (named.mayBeOwnWork && ![...inputs, ...copied].some(comesBack)) return undefined;
 
   // `update(feed.id, { cursor })` keeps a position for each element, and none for the loop.
   const path = pathOfCall(callee, call);

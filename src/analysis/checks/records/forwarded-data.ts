@@ -46,10 +46,20 @@ export function wholesIn(interpreter: Interpreter, value: Value): Value[] {
   return [value, ...parts.flatMap((part) => wholesIn(interpreter, part))];
 }
 
+/** The objects of which a record has more than ids, as `row` in `{ id: row.id, total: row.total }`. */
+export const copiedIn = (value: Value): Value[] =>
+  fieldsReadBy(value).flatMap((field) => (looksLikeId(field.name) ? [] : ownersOf(field)));
+
+const COMMAND_METHODS: ReadonlySet<string | undefined> = new Set(['post', 'put', 'patch', 'delete']);
+
+/** Whether a field of a request or a job holds its data. For `POST /orders/:id/cancel`, the path does. */
+const isBodyField = ({ entry }: Interpreter, name = ''): boolean =>
+  looksLikePayload(name) || (name === 'params' && COMMAND_METHODS.has(entry?.route?.method));
+
 /** Whether a value is `request.body`, `job.data` or `await request.json()`, or is read from one. */
 function isFromBody(interpreter: Interpreter, value: Value): boolean {
   const isBody = (owner: Value): boolean =>
-    (looksLikePayload(fieldNameOf(owner) ?? '') && isArgument(owner)) ||
+    (isBodyField(interpreter, fieldNameOf(owner)) && isArgument(owner)) ||
     isRequestBody(interpreter.awaited.get(owner) ?? interpreter.values.undefined) ||
     // NestJS passes the body itself, as in `create(@Body() order)`.
     (nameIn(owner, 'parameter') !== undefined && interpreter.coverage.current.decorators.length > 0);

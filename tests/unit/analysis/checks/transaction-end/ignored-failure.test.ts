@@ -280,6 +280,15 @@ describe('records that may only describe their input', () => {
   const route = (body: string): string =>
     `${PRELUDE}\nexpress().post('/', async (request, response) => { ${body} response.sendStatus(202); });`;
 
+  // knownFalse: this looks like a relay that picks the fields of its row.
+  it.fails('accepts the deletion of an expired row that is announced first', () => {
+    const code = loop(
+      `${logged("JSON.stringify({ type: 'expired', name: row.name })")} await db.remove(row.id);`,
+    );
+
+    expect(rulesIn(code)).toEqual([]);
+  });
+
   // knownFalse: this looks like a relay that updates its row, and then marks it as processed.
   it.fails('accepts a job that is marked as done after its work, and announced with the whole row', () => {
     const code = loop(`await db.resize(row); ${logged('JSON.stringify(row)')} await db.markDone(row.id);`);
@@ -293,6 +302,24 @@ describe('records that may only describe their input', () => {
       (text) => loop(`${logged(text)} await db.remove(row.id);`),
       'JSON.stringify({ id: row.id, payload: row.payload })',
       EVENT,
+    ),
+    twins(
+      'a deletion of a row whose fields are picked',
+      (text) => loop(`${logged(text)} await db.remove(row.id);`),
+      "JSON.stringify({ type: 'ordered', id: row.id, total: row.total })",
+      EVENT,
+    ),
+    twins(
+      'a deletion of a row of which more than ids are picked',
+      (field) => loop(`${logged(`JSON.stringify({ id: row.id, ${field} })`)} await db.remove(row.id);`),
+      'city: row.address.city',
+      'userId: row.userId',
+    ),
+    twins(
+      'a deletion of a row whose fields are picked, and that gets no other work',
+      (work) => loop(`${work} ${logged('JSON.stringify({ total: row.total })')} await db.remove(row.id);`),
+      '',
+      'await db.refund(row);',
     ),
     twins(
       'a deletion of a file whose content is forwarded',
@@ -387,13 +414,25 @@ describe('records that may only describe their input', () => {
       'a response to a request whose body is forwarded',
       (part) => route(logged(`JSON.stringify({ name: request.${part}.name })`)),
       'body',
-      'params',
+      'query',
+    ),
+    twins(
+      'a response to a command that has only a path',
+      (method) => route(logged('JSON.stringify({ id: request.params.id })')).replace('.post(', `.${method}(`),
+      'post',
+      'get',
     ),
     twins(
       'a response of a route that stores nothing',
       (work) => `const carts = new Map(); ${route(`${work} ${logged('JSON.stringify(request.body)')}`)}`,
       '',
       'carts.set(request.body.id, request.body);',
+    ),
+    twins(
+      'a response of a route that deletes nothing',
+      (work) => `const carts = new Map(); ${route(`${work} ${logged('request.params.cart')}`)}`,
+      '',
+      'carts.delete(request.params.cart);',
     ),
   ]);
 
@@ -412,16 +451,6 @@ it.each(['savePosition', 'setLastProcessed', 'setLastPublishedAt'])(
     ]);
   },
 );
-
-// knownMiss: picked fields may only describe a row, as before the deletion of an expired account.
-it.fails('reports the deletion of a row whose fields are picked', () => {
-  const code = relay(LOG, 'await db.remove(row.id);').replace(
-    'await publish(row);',
-    'await publish({ text: JSON.stringify({ id: row.id, total: row.total }) });',
-  );
-
-  expect(rulesIn(code)).toEqual([RULE]);
-});
 
 // knownMiss: with kafkajs, a failed `connect()` is no error of a transaction, so it has no commit to compare.
 it.fails('reports a job that completes after a failed `connect()`', () => {
