@@ -25,8 +25,12 @@ export interface ConfirmedInput extends Confirmation {
   readonly cursorOf: Value | undefined;
 }
 
+/** An element of a long chain, such as `client.db().collection(name).find()`, has only a stand-in. */
 const isElement = (value: Value | undefined): boolean =>
-  !!value && nameIn(untyped(value), 'element') !== undefined;
+  !!value && (nameIn(untyped(value), 'element') !== undefined || nameIn(value, 'deep') === 'element');
+
+const withStandIn = (value: Value): Value[] =>
+  value.kind === 'term' && value.standIn ? [value, value.standIn] : [value];
 
 /** The arguments of a call, and those of the earlier calls in `db('outbox').where({ id }).update(…)`. */
 const argumentsInChain = ({ values }: Interpreter, { state, receiver, args }: Invocation): Value[] => [
@@ -100,10 +104,13 @@ export function confirmationOf(
   const [named] = pathsOf(callee, call).flatMap((path) => confirmationNamedBy(path, texts) ?? []);
   if (!named || !(sources.isSource(begin, receiver) || sources.areIn(begin, state, given))) return undefined;
 
-  const forwarded = sources.forwardedBy(begin);
+  const forwarded = sources.forwardedBy(begin).flatMap(withStandIn);
   const data = sources.dataIn(state, [receiver, ...given]);
   const inputs = data.filter((part) => ownersOf(part).some((owner) => forwarded.includes(owner)));
-  const copied = data.filter((part) => sources.isCopied(begin, part));
+  // `discard(draft)` is called to delete its argument, whatever its event says about it.
+  const copied = data.filter(
+    (part) => sources.isCopied(begin, part) && (isElement(part) || !isArgument(part)),
+  );
   // A loop's element and a message come back unless they are deleted. A request does not, and neither does
   // the user in `publish(user); cache.delete(user.id)` who was just loaded.
   const isRoute = behaviourOf(interpreter.entry).overlap === 'requests';

@@ -48,13 +48,11 @@ export function wholesIn(interpreter: Interpreter, value: Value): Value[] {
 
 /** The objects of which a record has more than ids, as `row` in `{ id: row.id, total: row.total }`. */
 export const copiedIn = (value: Value): Value[] =>
-  fieldsReadBy(value).flatMap((field) => (looksLikeId(field.name) ? [] : ownersOf(field)));
-
-const COMMAND_METHODS: ReadonlySet<string | undefined> = new Set(['post', 'put', 'patch', 'delete']);
+  fieldsReadBy(value).flatMap((field) => (looksLikeId(field.name) ? [] : partsOf(field)));
 
 /** Whether a field of a request or a job holds its data. For `POST /orders/:id/cancel`, the path does. */
 const isBodyField = ({ entry }: Interpreter, name = ''): boolean =>
-  looksLikePayload(name) || (name === 'params' && COMMAND_METHODS.has(entry?.route?.method));
+  looksLikePayload(name) || (name === 'params' && entry?.route?.method !== 'get');
 
 /** Whether a value is `request.body`, `job.data` or `await request.json()`, or is read from one. */
 function isFromBody(interpreter: Interpreter, value: Value): boolean {

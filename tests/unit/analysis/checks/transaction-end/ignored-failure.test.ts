@@ -280,6 +280,17 @@ describe('records that may only describe their input', () => {
   const route = (body: string): string =>
     `${PRELUDE}\nexpress().post('/', async (request, response) => { ${body} response.sendStatus(202); });`;
 
+  const withCarts = (method: string, body: string): string =>
+    `const carts = new Map(); export const add = (cart) => carts.set(cart.id, cart);
+    ${route(body).replace('.post(', `.${method}(`)}`;
+
+  it('takes the path for the command of a handler that another file registers', () => {
+    const code = `${PRELUDE}
+      export async function cancel(req, res) { ${logged('req.params.id')} res.sendStatus(202); }`;
+
+    expect(rulesIn(code)).toEqual([RULE]);
+  });
+
   // knownFalse: this looks like a relay that picks the fields of its row.
   it.fails('accepts the deletion of an expired row that is announced first', () => {
     const code = loop(
@@ -430,9 +441,43 @@ describe('records that may only describe their input', () => {
     ),
     twins(
       'a response of a route that deletes nothing',
-      (work) => `const carts = new Map(); ${route(`${work} ${logged('request.params.cart')}`)}`,
+      (work) => withCarts('delete', `${work} ${logged('request.params.cart')}`),
       '',
       'carts.delete(request.params.cart);',
+    ),
+    twins(
+      'a response of a route that only cleans up',
+      (method) =>
+        withCarts(method, `${logged('JSON.stringify(request.body)')} carts.delete(request.body.id);`),
+      'post',
+      'delete',
+    ),
+    twins(
+      'a response to a command whose method is an option',
+      (method) => `${PRELUDE}
+        import Fastify from 'fastify';
+        Fastify().route({ method: '${method}', url: '/:id', handler: async (request, reply) => {
+          ${logged('request.params.id')}
+          return reply.code(202).send();
+        } });`,
+      'POST',
+      'GET',
+    ),
+    twins(
+      'a deletion of a row with picked fields that is not an argument',
+      (start) =>
+        `${PRELUDE}\nexport async function run${start} ${logged('JSON.stringify({ words: row.words })')} await db.delete(row.id); }`,
+      '() { const row = await db.findFirst();',
+      '(row) {',
+    ),
+    twins(
+      "a deletion of a row from a driver's cursor",
+      (text) => `${PRELUDE}
+        import { MongoClient } from 'mongodb';
+        const pending = new MongoClient(process.env.URL).db().collection('pending');
+        for await (const row of pending.find()) { ${logged(text)} await pending.deleteOne({ _id: row._id }); }`,
+      'row.payload',
+      EVENT,
     ),
   ]);
 
