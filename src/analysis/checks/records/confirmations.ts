@@ -32,11 +32,15 @@ const isElement = (value: Value | undefined): boolean =>
 const withStandIn = (value: Value): Value[] =>
   value.kind === 'term' && value.standIn ? [value, value.standIn] : [value];
 
+/** The arguments of the calls in a chain such as `db('outbox').where({ id })`. */
+const argumentsOfCallsIn = (chain: Value): Value[] =>
+  ownersOf(chain).flatMap((owner) =>
+    owner.kind === 'term' && owner.op === 'call' ? owner.args.slice(1) : [],
+  );
+
 /** The arguments of a call, and those of the earlier calls in `db('outbox').where({ id }).update(…)`. */
 const argumentsInChain = ({ values }: Interpreter, { state, receiver, args }: Invocation): Value[] => [
-  ...ownersOf(receiver).flatMap((owner) =>
-    owner.kind === 'term' && owner.op === 'call' ? owner.args.slice(1) : [],
-  ),
+  ...argumentsOfCallsIn(receiver),
   ...args.map((arg) => structuralValueOf(values, state, arg)),
 ];
 
@@ -84,10 +88,12 @@ function elementWithPosition(given: readonly Value[]): Value | undefined {
   return others.length === 0 && isElement(owner) ? owner : undefined;
 }
 
-/** Whether a value was loaded without the entry point's arguments, as with `await outbox.findFirst()`. */
+/** Whether a query such as `await outbox.findFirst()` has loaded a value, with no key from the caller. */
 function isNextRow(interpreter: Interpreter, value: Value): boolean {
   const query = interpreter.awaited.get(value);
-  return query !== undefined && !partsOf(inputsOf(interpreter, query)).some((part) => isArgument(part));
+  if (!query) return false;
+  const keys = argumentsOfCallsIn(query).flatMap((key) => partsOf(inputsOf(interpreter, key)));
+  return !keys.some((part) => isArgument(part));
 }
 
 /** What a call of unknown code confirms, if it follows the commit of the transaction of `begin`. */
@@ -107,10 +113,7 @@ export function confirmationOf(
   const forwarded = sources.forwardedBy(begin).flatMap(withStandIn);
   const data = sources.dataIn(state, [receiver, ...given]);
   const inputs = data.filter((part) => ownersOf(part).some((owner) => forwarded.includes(owner)));
-  // `discard(draft)` is called to delete its argument, whatever its event says about it.
-  const copied = data.filter(
-    (part) => sources.isCopied(begin, part) && (isElement(part) || !isArgument(part)),
-  );
+  const copied = data.filter((part) => sources.isCopied(begin, part));
   // A loop's element and a message come back unless they are deleted. A request does not, and neither does
   // the user in `publish(user); cache.delete(user.id)` who was just loaded.
   const isRoute = behaviourOf(interpreter.entry).overlap === 'requests';

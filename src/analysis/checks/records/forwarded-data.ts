@@ -47,12 +47,20 @@ export function wholesIn(interpreter: Interpreter, value: Value): Value[] {
 }
 
 /** The objects of which a record has more than ids, as `row` in `{ id: row.id, total: row.total }`. */
-export const copiedIn = (value: Value): Value[] =>
-  fieldsReadBy(value).flatMap((field) => (looksLikeId(field.name) ? [] : partsOf(field)));
+export const copiedIn = (interpreter: Interpreter, value: Value): Value[] =>
+  fieldsReadBy(value)
+    .filter(({ name }) => !looksLikeId(name))
+    .flatMap((field) => [...partsOf(field), ...partsOf(inputsOf(interpreter, field))]);
+
+/** Whether the value of a record has a parameter of a request's path. */
+export const hasPathData = (value: Value): boolean =>
+  partsOf(value).some((part) => fieldNameOf(part) === 'params' && isArgument(part));
+
+const COMMAND_METHODS: ReadonlySet<string | undefined> = new Set(['post', 'put', 'patch', 'delete']);
 
 /** Whether a field of a request or a job holds its data. For `POST /orders/:id/cancel`, the path does. */
 const isBodyField = ({ entry }: Interpreter, name = ''): boolean =>
-  looksLikePayload(name) || (name === 'params' && entry?.route?.method !== 'get');
+  looksLikePayload(name) || (name === 'params' && COMMAND_METHODS.has(entry?.route?.method));
 
 /** Whether a value is `request.body`, `job.data` or `await request.json()`, or is read from one. */
 function isFromBody(interpreter: Interpreter, value: Value): boolean {

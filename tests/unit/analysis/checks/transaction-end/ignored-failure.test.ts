@@ -284,11 +284,24 @@ describe('records that may only describe their input', () => {
     `const carts = new Map(); export const add = (cart) => carts.set(cart.id, cart);
     ${route(body).replace('.post(', `.${method}(`)}`;
 
-  it('takes the path for the command of a handler that another file registers', () => {
-    const code = `${PRELUDE}
-      export async function cancel(req, res) { ${logged('req.params.id')} res.sendStatus(202); }`;
+  const exported = (parameters: string, body: string): string =>
+    `${PRELUDE}\nexport async function run(${parameters}) { ${body} }`;
+
+  // knownMiss: without its method, this looks like a GET that counts a view.
+  it.fails('reports a controller that answers a command in its path with 204', () => {
+    const code = exported('req, res', `${logged('req.params.id')} res.sendStatus(204);`);
 
     expect(rulesIn(code)).toEqual([RULE]);
+  });
+
+  // knownFalse: this looks like the step of a relay, which gets its row from a loop in another file.
+  it.fails('accepts a function that announces its argument and then deletes it', () => {
+    const code = exported(
+      'draft',
+      `${logged('JSON.stringify({ words: draft.words })')} await db.delete(draft.id);`,
+    );
+
+    expect(rulesIn(code)).toEqual([]);
   });
 
   // knownFalse: this looks like a relay that picks the fields of its row.
@@ -429,7 +442,10 @@ describe('records that may only describe their input', () => {
     ),
     twins(
       'a response to a command that has only a path',
-      (method) => route(logged('JSON.stringify({ id: request.params.id })')).replace('.post(', `.${method}(`),
+      (method) =>
+        route(logged('JSON.stringify({ id: request.params.id })'))
+          .replace('.post(', `.${method}(`)
+          .replace('202', '204'),
       'post',
       'get',
     ),
@@ -458,17 +474,39 @@ describe('records that may only describe their input', () => {
         import Fastify from 'fastify';
         Fastify().route({ method: '${method}', url: '/:id', handler: async (request, reply) => {
           ${logged('request.params.id')}
-          return reply.code(202).send();
+          return reply.code(204).send();
         } });`,
       'POST',
       'GET',
     ),
     twins(
-      'a deletion of a row with picked fields that is not an argument',
-      (start) =>
-        `${PRELUDE}\nexport async function run${start} ${logged('JSON.stringify({ words: row.words })')} await db.delete(row.id); }`,
-      '() { const row = await db.findFirst();',
-      '(row) {',
+      'a deletion of an argument whose fields are picked',
+      (text) => exported('row', `${logged(text)} await db.delete(row.id);`),
+      'JSON.stringify({ total: row.total })',
+      EVENT,
+    ),
+    twins(
+      'a deletion of the next row of a database that is an argument',
+      (text) =>
+        exported('store', `const row = await store.findOne(); ${logged(text)} await store.del(row.id);`),
+      'JSON.stringify({ total: row.total })',
+      EVENT,
+    ),
+    twins(
+      'a deletion of a file whose fields are picked',
+      (text) =>
+        exported(
+          'file',
+          `const row = JSON.parse(await db.readFile(file)); ${logged(text)} await db.unlink(file);`,
+        ),
+      'JSON.stringify({ total: row.total })',
+      EVENT,
+    ),
+    twins(
+      'a response of a controller that accepts its path',
+      (answer) => exported('req, res', `${logged('req.params.id')} res.${answer};`),
+      "status(202).json({ state: 'queued' })",
+      'download(req.params.id)',
     ),
     twins(
       "a deletion of a row from a driver's cursor",
