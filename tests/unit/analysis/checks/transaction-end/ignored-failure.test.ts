@@ -287,6 +287,13 @@ describe('records that may only describe their input', () => {
   const exported = (parameters: string, body: string): string =>
     `${PRELUDE}\nexport async function run(${parameters}) { ${body} }`;
 
+  // knownMiss: the eviction looks like the deletion that the route is for.
+  it.fails('reports a DELETE route that drops its record and evicts from a cache', () => {
+    const code = withCarts('delete', `${logged('request.params.cart')} carts.delete(request.params.cart);`);
+
+    expect(rulesIn(code)).toEqual([RULE]);
+  });
+
   // knownMiss: without its method, this looks like a GET that counts a view.
   it.fails('reports a controller that answers a command in its path with 204', () => {
     const code = exported('req, res', `${logged('req.params.id')} res.sendStatus(204);`);
