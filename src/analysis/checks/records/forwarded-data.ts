@@ -52,10 +52,6 @@ export const copiedIn = (interpreter: Interpreter, value: Value): Value[] =>
     .filter(({ name }) => !looksLikeId(name))
     .flatMap((field) => [...partsOf(field), ...partsOf(inputsOf(interpreter, field))]);
 
-/** Whether the value of a record has a parameter of a request's path. */
-export const hasPathData = (value: Value): boolean =>
-  partsOf(value).some((part) => fieldNameOf(part) === 'params' && isArgument(part));
-
 const COMMAND_METHODS: ReadonlySet<string | undefined> = new Set(['post', 'put', 'patch', 'delete']);
 
 /** Whether a field of a request or a job holds its data. For `POST /orders/:id/cancel`, the path does. */

@@ -29,7 +29,7 @@ import type { IrFunction, IrModule, Location, Variable } from '../../ir/instruct
 import { changesIn, outermostCallersOf, type VariableChange } from '../../ir/changes.ts';
 import { isModelCode } from '../../project/project.ts';
 import { invalidate, errorsWhere, isInHandler, mark } from '../errors/error-flow.ts';
-import type { Interpreter, Invocation, Position } from '../interpreter.ts';
+import type { Interpreter, Position } from '../interpreter.ts';
 import { forgotten } from '../shared-state.ts';
 import { runState } from '../run-state.ts';
 
@@ -61,11 +61,10 @@ export function noteRemoval(
   state: State,
   source: Value,
   items: readonly Value[] = [],
-  deletion?: Invocation,
 ): void {
   const withCopies = reachableFrom([source], (original) => copies(interpreter).get(original) ?? []);
   for (const value of withCopies) sources(interpreter).add(value).add(untyped(value));
-  interpreter.events.removed(state, source, deletion);
+  interpreter.events.removed(state, source);
   if (state.errors.length === 0) return; // the rest matters only for a resend after an error
   // A queued closure may hold its records through another one, as in `() => task().then(resolve)`.
   const closures = [...reachable(interpreter.values, state, items, 'local')].filter(

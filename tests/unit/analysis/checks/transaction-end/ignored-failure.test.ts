@@ -287,18 +287,45 @@ describe('records that may only describe their input', () => {
   const exported = (parameters: string, body: string): string =>
     `${PRELUDE}\nexport async function run(${parameters}) { ${body} }`;
 
-  // knownMiss: the eviction looks like the deletion that the route is for.
-  it.fails('reports a DELETE route that drops its record and evicts from a cache', () => {
+  it('reports a DELETE route that drops its record and evicts from a cache', () => {
     const code = withCarts('delete', `${logged('request.params.cart')} carts.delete(request.params.cart);`);
 
     expect(rulesIn(code)).toEqual([RULE]);
   });
 
-  // knownMiss: without its method, this looks like a GET that counts a view.
-  it.fails('reports a controller that answers a command in its path with 204', () => {
-    const code = exported('req, res', `${logged('req.params.id')} res.sendStatus(204);`);
+  // knownFalse: the deletion looks like an eviction from a cache, and missing that would lose records.
+  it.fails('accepts a DELETE route whose work is a deletion from a Map', () => {
+    const code = withCarts('delete', `carts.delete(request.params.cart); ${logged('request.params.cart')}`);
 
-    expect(rulesIn(code)).toEqual([RULE]);
+    expect(rulesIn(code)).toEqual([]);
+  });
+
+  const controller = (answer: string): string =>
+    exported('req, res', `${logged('req.params.id')} ${answer};`);
+
+  it.each([
+    'res.sendStatus(204)',
+    'res.status(200).end()',
+    'res.json({ ok: true })',
+    'res.json({ ok: true, requestId: req.id, queuedAt: Date.now() })',
+    "res.json({ id: req.params.id, status: 'cancelled' })",
+    'res.send(`Order ${req.params.id} cancelled`)',
+  ])('reports a controller that answers a command in its path with %s', (answer) => {
+    expect(rulesIn(controller(answer))).toEqual([RULE]);
+  });
+
+  it.each([
+    'res.sendFile(req.params.id)',
+    'res.json({ success: true, product: req.product })',
+    "res.json({ variant: db.isEven(req.params.id) ? 'a' : 'b' })",
+    'res.write(db.pages[req.params.id]); res.end()',
+  ])('accepts a controller that counts a view and answers with %s', (answer) => {
+    expect(rulesIn(controller(answer))).toEqual([]);
+  });
+
+  // knownMiss: without its method, this looks like a GET that counts a view and gives some content.
+  it.fails('reports a controller that answers a command in its path with a calculated value', () => {
+    expect(rulesIn(controller('res.json({ ok: true, by: req.user.name })'))).toEqual([RULE]);
   });
 
   // knownFalse: this looks like the step of a relay, which gets its row from a loop in another file.
@@ -466,14 +493,13 @@ describe('records that may only describe their input', () => {
       'a response of a route that deletes nothing',
       (work) => withCarts('delete', `${work} ${logged('request.params.cart')}`),
       '',
-      'carts.delete(request.params.cart);',
+      'await db.remove(request.params.cart);',
     ),
     twins(
       'a response of a route that only cleans up',
-      (method) =>
-        withCarts(method, `${logged('JSON.stringify(request.body)')} carts.delete(request.body.id);`),
-      'post',
-      'delete',
+      (work) => withCarts('post', `${logged('JSON.stringify(request.body)')} ${work}`),
+      'carts.delete(request.body.id);',
+      'carts.set(request.body.id, request.body);',
     ),
     twins(
       'a response to a command whose method is an option',
