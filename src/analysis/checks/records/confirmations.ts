@@ -113,7 +113,11 @@ export function confirmationOf(
   const forwarded = sources.forwardedBy(begin).flatMap(withStandIn);
   const data = sources.dataIn(state, [receiver, ...given]);
   const inputs = data.filter((part) => ownersOf(part).some((owner) => forwarded.includes(owner)));
-  const copied = data.filter((part) => sources.isCopied(begin, part));
+  // `close(account)` is called to delete what `db('accounts').where({ id: account.id })` selects.
+  const selectors = sources.dataIn(state, argumentsOfCallsIn(receiver));
+  const isSelectedArgument = (part: Value): boolean =>
+    selectors.includes(part) && isArgument(part) && !isElement(part);
+  const copied = data.filter((part) => sources.isCopied(begin, part) && !isSelectedArgument(part));
   // A loop's element and a message come back unless they are deleted. A request does not, and neither does
   // the user in `publish(user); cache.delete(user.id)` who was just loaded.
   const isRoute = behaviourOf(interpreter.entry).overlap === 'requests';

@@ -519,6 +519,12 @@ describe('records that may only describe their input', () => {
       EVENT,
     ),
     twins(
+      'a deletion through a query of an argument that is forwarded',
+      (text) => exported('row', `${logged(text)} await db('accounts').where({ id: row.id }).del();`),
+      'row.payload',
+      'JSON.stringify({ plan: row.plan })',
+    ),
+    twins(
       'a deletion of the next row of a database that is an argument',
       (text) =>
         exported('store', `const row = await store.findOne(); ${logged(text)} await store.del(row.id);`),
