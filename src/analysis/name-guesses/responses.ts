@@ -25,7 +25,7 @@ export const looksLikeResponseClass = (libraryName = ''): boolean =>
 
 /** `{ ok: true }` is the outcome of a command, and `{ enabled: true }` is content. This can add a report. */
 export const looksLikeOutcomeField = (name: string): boolean =>
-  /^(?:ok|success|accepted|queued|status|message)$/.test(name);
+  /^(?:ok|success|status|message|(?!enabled|allowed)[a-z]+ed)$/.test(name);
 
 /** `requestId` and `queuedAt` identify a command, and are not content. This can add a report. */
 export const looksLikeReferenceField = (name: string): boolean =>

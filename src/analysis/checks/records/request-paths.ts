@@ -20,7 +20,7 @@ export function onlyConfirms(body: Value): boolean {
   if (body.kind !== 'term' || body.op !== 'data') return hasOnlyPathData(body);
   const keys = body.name.split(',');
   return (
-    keys.some(looksLikeOutcomeField) &&
+    (body.args.length === 0 || keys.some(looksLikeOutcomeField)) &&
     body.args.every((field, index) => hasOnlyPathData(field) || looksLikeReferenceField(keys[index] ?? ''))
   );
 }
