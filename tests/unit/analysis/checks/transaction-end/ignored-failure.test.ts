@@ -550,6 +550,16 @@ describe('records that may only describe their input', () => {
       EVENT,
     ),
     twins(
+      'a response to a command that loads its record by its path',
+      (answer) =>
+        exported(
+          'req, res',
+          `const order = await db.findById(req.params.id); ${logged('JSON.stringify({ to: order.address })')} res.${answer};`,
+        ),
+      'sendStatus(202)',
+      'json(order)',
+    ),
+    twins(
       'a response of a controller that accepts its path',
       (answer) => exported('req, res', `${logged('req.params.id')} res.${answer};`),
       "status(202).json({ state: 'queued' })",
