@@ -478,9 +478,15 @@ describe('records that may only describe their input', () => {
     ),
     twins(
       'a response to a request whose body is forwarded',
-      (part) => route(logged(`JSON.stringify({ name: request.${part}.name })`)),
+      (part) => route(logged(`JSON.stringify({ name: request.${part}.name })`)).replace('202', '204'),
       'body',
       'query',
+    ),
+    twins(
+      'a response that promises work for a user',
+      (status) => exported('req, res', `${logged('req.user.id')} res.sendStatus(${status});`),
+      '202',
+      '204',
     ),
     twins(
       'a response to a command that has only a path',
@@ -556,7 +562,7 @@ describe('records that may only describe their input', () => {
           'req, res',
           `const order = await db.findById(req.params.id); ${logged('JSON.stringify({ to: order.address })')} res.${answer};`,
         ),
-      'sendStatus(202)',
+      'sendStatus(204)',
       'json(order)',
     ),
     twins(
