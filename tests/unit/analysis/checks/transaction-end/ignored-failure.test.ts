@@ -336,6 +336,16 @@ describe('records that may only describe their input', () => {
     expect(rulesIn(controller('res.json({ ok: true, by: req.user.name })'))).toEqual([RULE]);
   });
 
+  // knownMiss: `hgetall` is not known to be a read, so it counts as other work.
+  it.fails('reports a relay that picks the fields of a hash and then deletes its key', () => {
+    const code = exported(
+      'key',
+      `const row = await db.hgetall(key); ${logged('JSON.stringify({ total: row.total })')} await db.del(key);`,
+    );
+
+    expect(rulesIn(code)).toEqual([RULE]);
+  });
+
   // knownFalse: this looks like the step of a relay, which gets its row from a loop in another file.
   it.fails('accepts a function that announces its argument and then deletes it', () => {
     const code = exported(
