@@ -72,7 +72,7 @@ export const looksLikePayload = (name: string): boolean =>
 const PREPARING_VERBS =
   /^(?:encode|decode|seriali[sz]e|compress|enrich|transform|convert|normali[sz]e|build|lookup|parse|validate)$/;
 const GUARDING_VERBS =
-  /^(?:authenticate|validate|verify|check|assert|parse|claim|lock|acquire|release|unlock)$/;
+  /^(?:authenticate|authori[sz]e|require|validate|verify|check|assert|parse|claim|lock|acquire|release|unlock)$/;
 
 /** `await enrich(order)` only prepares the records, if its result is read. */
 export const looksLikePreparation = (name: string): boolean => PREPARING_VERBS.test(wordsIn(name)[0] ?? '');

@@ -25,8 +25,12 @@ export const looksLikeResponseClass = (libraryName = ''): boolean =>
 
 /** `{ ok: true }` is the outcome of a command, and `{ enabled: true }` is content. This can add a report. */
 export const looksLikeOutcomeField = (name: string): boolean =>
-  /^(?:ok|success|status|message|(?!enabled|allowed)[a-z]+ed)$/.test(name);
+  /^(?:ok|success|sent|done|status|message|(?!enabled|allowed)[a-z]+ed)$/.test(name);
 
 /** `requestId` and `queuedAt` identify a command, and are not content. This can add a report. */
 export const looksLikeReferenceField = (name: string): boolean =>
   /^(?:id|at|timestamp)$/.test(wordsIn(name).at(-1) ?? '');
+
+/** `res.clearCookie()`, `req.session.destroy()` and `res.write()` are work. This can remove a report. */
+export const looksLikeWorkOnRequest = (path: readonly string[]): boolean =>
+  path.some((name) => /^(?:(?:set|clear)?cookie|session|log(?:in|out)|write)$/i.test(name));

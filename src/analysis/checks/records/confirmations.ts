@@ -114,7 +114,7 @@ export function confirmationOf(
   const data = sources.dataIn(state, [receiver, ...given]);
   const inputs = data.filter((part) => ownersOf(part).some((owner) => forwarded.includes(owner)));
   // `close(account)` is called to delete what `db('accounts').where({ id: account.id })` selects.
-  const selectors = sources.dataIn(state, argumentsOfCallsIn(receiver));
+  const selectors = call.args.length === 0 ? sources.dataIn(state, argumentsOfCallsIn(receiver)) : [];
   const isSelectedArgument = (part: Value): boolean =>
     selectors.includes(part) && isArgument(part) && !isElement(part);
   const copied = data.filter((part) => sources.isCopied(begin, part) && !isSelectedArgument(part));

@@ -13,6 +13,7 @@ import { isOnRequest } from '../../engine/entry-points/invoke.ts';
 import type { Invocation } from '../../engine/interpreter.ts';
 import { looksLikeReading } from '../../name-guesses/locks.ts';
 import { looksLikeDelivery, looksLikeGuard, looksLikePreparation } from '../../name-guesses/receipts.ts';
+import { looksLikeWorkOnRequest } from '../../name-guesses/responses.ts';
 import { isMadeForEffect, onlyLogsOrWaits, pathOfCall } from './effects.ts';
 import type { RecordSources } from './record-sources.ts';
 
@@ -37,6 +38,9 @@ export class OtherWork {
   /** The work of each entry point, by its site. */
   readonly #work = new Map<Site | undefined, Map<Site, Work>>();
 
+  /** The entry points that make a call for its effect, whatever it gets and even without waiting. */
+  readonly #withEffects = new Set<Site | undefined>();
+
   private readonly sources: RecordSources;
 
   constructor(sources: RecordSources) {
@@ -58,9 +62,15 @@ export class OtherWork {
 
   noteCall(callee: Value, call: Invocation): void {
     const { state, site, args, receiver, code } = call;
-    if (!state.isOnSuccessPath || !code || isOnRequest(callee)) return;
-    const name = pathOfCall(callee, call).at(-1) ?? '';
+    if (!state.isOnSuccessPath || !code) return;
+    const path = pathOfCall(callee, call);
+    const name = path.at(-1) ?? '';
+    if (isOnRequest(callee)) {
+      if (looksLikeWorkOnRequest(path) && isMadeForEffect(call)) this.#withEffects.add(entrySiteOf(site));
+      return;
+    }
     if (onlyLogsOrWaits(callee, call) || onlyReads(name, call)) return;
+    if (!looksLikeGuard(name)) this.#withEffects.add(entrySiteOf(site));
     // A guard that is awaited may still be the purpose of a route, as `await verifyEmail(token)` is.
     this.note(state, site, looksLikeGuard(name) ? [] : [receiver, ...args], {
       isAwaited: code.isAwaited,
@@ -78,6 +88,11 @@ export class OtherWork {
       .filter(([, { isDelivery }]) => isDelivery || !only)
       .filter(([, { data }]) => [...data].some((part) => this.sources.isSource(begin, part)))
       .map(([site]) => site);
+  }
+
+  /** Whether the entry point of a transaction has any other effect, such as starting a background job. */
+  hasEffectBeside(begin: Site): boolean {
+    return this.#withEffects.has(entrySiteOf(begin));
   }
 
   /** Whether the entry point of a transaction waits for other work, or gives it a source of the records. */

@@ -90,7 +90,8 @@ export class PathComparison {
   }
 
   /** Whether a receipt is for the records, and not for the other work of the entry point. */
-  #isForRecords(origin: ErrorOrigin, { kind, isForwarded }: Receipt): boolean {
+  #isForRecords(origin: ErrorOrigin, { kind, isForwarded, needsSoleEffect }: Receipt): boolean {
+    if (needsSoleEffect && this.effects.otherWork.hasEffectBeside(beginOf(origin))) return false;
     if (kind === 'response' || kind === 'job' || kind === 'callback') {
       return !this.effects.otherWork.existsBeside(beginOf(origin));
     }

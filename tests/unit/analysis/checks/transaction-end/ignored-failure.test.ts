@@ -308,6 +308,7 @@ describe('records that may only describe their input', () => {
     'res.status(200).end()',
     'res.status(204); res.end()',
     'res.json({})',
+    'res.status(201).json({ orderId: req.params.id })',
     'res.json({ received: true })',
     'res.json({ ok: true })',
     'res.json({ ok: true, requestId: req.id, queuedAt: Date.now() })',
@@ -319,6 +320,8 @@ describe('records that may only describe their input', () => {
 
   it.each([
     'res.sendFile(req.params.id)',
+    'res.write(db.pages[req.params.id]); res.end()',
+    'res.status(304).end()',
     'res.json({ success: true, product: req.product })',
     "res.json({ variant: db.isEven(req.params.id) ? 'a' : 'b' })",
     'res.json({ enabled: db.flags[req.params.id] ?? false })',
@@ -326,9 +329,11 @@ describe('records that may only describe their input', () => {
     expect(rulesIn(controller(answer))).toEqual([]);
   });
 
-  // knownFalse: the last call looks like the empty response to a command.
-  it.fails('accepts a controller that counts a view and writes its page in steps', () => {
-    expect(rulesIn(controller('res.write(db.pages[req.params.id]); res.end()'))).toEqual([]);
+  // knownFalse: without its method, the first response looks like that to a command.
+  it.fails('accepts a controller that counts a poll and answers 202 while a report is pending', () => {
+    const code = controller('if (!req.report.url) return res.sendStatus(202); res.json(req.report)');
+
+    expect(rulesIn(code)).toEqual([]);
   });
 
   // knownMiss: without its method, this looks like a GET that counts a view and gives some content.
@@ -488,15 +493,44 @@ describe('records that may only describe their input', () => {
     ),
     twins(
       'a response to a request whose body is forwarded',
-      (part) => route(logged(`JSON.stringify({ name: request.${part}.name })`)).replace('202', '204'),
+      (part) => route(`db.warmCache(); ${logged(`JSON.stringify({ name: request.${part}.name })`)}`),
       'body',
       'query',
     ),
     twins(
-      'a response that promises work for a user',
-      (status) => exported('req, res', `${logged('req.user.id')} res.sendStatus(${status});`),
-      '202',
-      '204',
+      'a response that promises work, if no background job starts',
+      (work) => exported('req, res', `${work} ${logged('req.user.id')} res.sendStatus(202);`),
+      'db.requireRole(req.user);',
+      'void db.rebuildIndex();',
+    ),
+    twins(
+      'a response without content, if no session ends',
+      (work) => exported('req, res', `${work} ${logged('req.user.id')} res.json({ sent: true });`),
+      '',
+      "res.clearCookie('sid');",
+    ),
+    twins(
+      'a response after a record for each member of a group',
+      (work) =>
+        route(
+          `for (const user of await db.findMembers(request.params.id)) { ${work} ${logged('user.email')} }`,
+        ),
+      '',
+      'await db.sendMail(user);',
+    ),
+    twins(
+      'a returned response without content',
+      (answer) => `${PRELUDE}
+        import Fastify from 'fastify';
+        Fastify().post('/', async (request) => { ${logged('request.user.id')} return ${answer}; });`,
+      '{ ok: true }',
+      '{ id: request.user.id }',
+    ),
+    twins(
+      'a deletion of an argument from the table of its tenant',
+      (deletion) => exported('row', `${logged('JSON.stringify({ total: row.total })')} await ${deletion};`),
+      'db.tenant(row.tenantId).pending.delete(row.id)',
+      "db('accounts').where({ id: row.id }).del()",
     ),
     twins(
       'a response to a command that has only a path',
