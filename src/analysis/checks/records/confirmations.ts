@@ -114,9 +114,10 @@ export function confirmationOf(
   const data = sources.dataIn(state, [receiver, ...given]);
   const inputs = data.filter((part) => ownersOf(part).some((owner) => forwarded.includes(owner)));
   // `close(account)` is called to delete what `db('accounts').where({ id: account.id })` selects.
-  const selectors = call.args.length === 0 ? sources.dataIn(state, argumentsOfCallsIn(receiver)) : [];
+  const selectors = sources.dataIn(state, argumentsOfCallsIn(receiver));
+  const passed = sources.dataIn(state, call.args);
   const isSelectedArgument = (part: Value): boolean =>
-    selectors.includes(part) && isArgument(part) && !isElement(part);
+    selectors.includes(part) && !passed.includes(part) && isArgument(part) && !isElement(part);
   const copied = data.filter((part) => sources.isCopied(begin, part) && !isSelectedArgument(part));
   // A loop's element and a message come back unless they are deleted. A request does not, and neither does
   // the user in `publish(user); cache.delete(user.id)` who was just loaded.

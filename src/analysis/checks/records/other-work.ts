@@ -12,8 +12,14 @@ import { constantTextOf, type Value } from '../../domain/values.ts';
 import { isOnRequest } from '../../engine/entry-points/invoke.ts';
 import type { Invocation } from '../../engine/interpreter.ts';
 import { looksLikeReading } from '../../name-guesses/locks.ts';
-import { looksLikeDelivery, looksLikeGuard, looksLikePreparation } from '../../name-guesses/receipts.ts';
-import { looksLikeWorkOnRequest } from '../../name-guesses/responses.ts';
+import {
+  looksLikeCounting,
+  looksLikeDelivery,
+  looksLikeGuard,
+  looksLikePreparation,
+  looksLikeRequestCheck,
+} from '../../name-guesses/receipts.ts';
+import { looksLikeResponse, looksLikeWorkOnRequest } from '../../name-guesses/responses.ts';
 import { isMadeForEffect, onlyLogsOrWaits, pathOfCall } from './effects.ts';
 import type { RecordSources } from './record-sources.ts';
 
@@ -65,11 +71,14 @@ export class OtherWork {
     if (!state.isOnSuccessPath || !code) return;
     const path = pathOfCall(callee, call);
     const name = path.at(-1) ?? '';
+    if (onlyLogsOrWaits(callee, call) || onlyReads(name, call)) return;
+    if (!code.isAwaited && looksLikeCounting(name)) return;
     if (isOnRequest(callee)) {
-      if (looksLikeWorkOnRequest(path) && isMadeForEffect(call)) this.#withEffects.add(entrySiteOf(site));
+      // `await request.user.save()` is work, and `await reply.send()` is the response.
+      const isAwaitedWork = code.isAwaited && !looksLikeResponse(path) && !looksLikeRequestCheck(name);
+      if (isAwaitedWork || looksLikeWorkOnRequest(path)) this.#withEffects.add(entrySiteOf(site));
       return;
     }
-    if (onlyLogsOrWaits(callee, call) || onlyReads(name, call)) return;
     if (!looksLikeGuard(name)) this.#withEffects.add(entrySiteOf(site));
     // A guard that is awaited may still be the purpose of a route, as `await verifyEmail(token)` is.
     this.note(state, site, looksLikeGuard(name) ? [] : [receiver, ...args], {

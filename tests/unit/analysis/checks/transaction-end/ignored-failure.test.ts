@@ -329,6 +329,33 @@ describe('records that may only describe their input', () => {
     expect(rulesIn(controller(answer))).toEqual([]);
   });
 
+  const command = (start: string): string =>
+    exported('req, res', `${start} ${logged('req.user.id')} res.sendStatus(202);`);
+
+  it.each([
+    "db.countRequest('cancel');",
+    'db.ensureAdmin(req.user);',
+    'db.validationResult(req).throw();',
+    'if (!(await db.canCancel(req.user))) return res.sendStatus(403);',
+    'await req.jwtVerify();',
+  ])('reports a lost command after %s', (start) => {
+    expect(rulesIn(command(start))).toEqual([RULE]);
+  });
+
+  it.each(['await req.user.save();', "await req.db.query('DELETE FROM sessions');"])(
+    'accepts a best-effort event after %s',
+    (start) => {
+      expect(rulesIn(command(start))).toEqual([]);
+    },
+  );
+
+  // knownFalse: what a middleware does is not counted as work of the route.
+  it.fails('accepts a best-effort event of a route whose middleware does the work', () => {
+    const code = route(logged('request.file.path')).replace("'/',", "'/', db.upload.single('file'),");
+
+    expect(rulesIn(code)).toEqual([]);
+  });
+
   // knownFalse: without its method, the first response looks like that to a command.
   it.fails('accepts a controller that counts a poll and answers 202 while a report is pending', () => {
     const code = controller('if (!req.report.url) return res.sendStatus(202); res.json(req.report)');
@@ -530,7 +557,7 @@ describe('records that may only describe their input', () => {
       'a deletion of an argument from the table of its tenant',
       (deletion) => exported('row', `${logged('JSON.stringify({ total: row.total })')} await ${deletion};`),
       'db.tenant(row.tenantId).pending.delete(row.id)',
-      "db('accounts').where({ id: row.id }).del()",
+      "db('accounts').where({ id: row.id }).del(['id'])",
     ),
     twins(
       'a response to a command that has only a path',
