@@ -70,23 +70,15 @@ export const looksLikePayload = (name: string): boolean =>
   );
 
 const PREPARING_VERBS =
-  /^(?:encode|decode|seriali[sz]e|compress|enrich|transform|convert|normali[sz]e|build|lookup|parse|validate|can)$/;
+  /^(?:encode|decode|seriali[sz]e|compress|enrich|transform|convert|normali[sz]e|build|lookup|parse|validate)$/;
 const GUARDING_VERBS =
-  /^(?:authenticate|authori[sz]e|require|ensure|invariant|throw|validate|verify|check|assert|parse|claim|lock|acquire|release|unlock)$/;
+  /^(?:authenticate|invariant|throw|validate|verify|check|assert|parse|claim|lock|acquire|release|unlock)$/;
 
-/** `await enrich(order)` and `await canCancel(user)` only prepare the records, if their result is read. */
+/** `await enrich(order)` only prepares the records, if its result is read. */
 export const looksLikePreparation = (name: string): boolean => PREPARING_VERBS.test(wordsIn(name)[0] ?? '');
 
 /** `verifySignature(request)` and `await claim(row)` only guard the work on their input. */
 export const looksLikeGuard = (name: string): boolean => GUARDING_VERBS.test(wordsIn(name)[0] ?? '');
-
-/** The same for a method of a request, which may end in the verb, as `request.jwtVerify()` does. */
-export const looksLikeRequestCheck = (name: string): boolean =>
-  wordsIn(name).some((word) => GUARDING_VERBS.test(word));
-
-/** `countRequest(route)` without `await` only updates a metric. */
-export const looksLikeCounting = (name: string): boolean =>
-  /^(?:count|inc|increment|observe|track)$/.test(wordsIn(name)[0] ?? '');
 
 /** After `await sendMail(row)`, `markSent(row)` is about the mail. This can remove a report of a receipt. */
 export const looksLikeDelivery = (name: string): boolean =>

@@ -12,13 +12,7 @@ import { constantTextOf, type Value } from '../../domain/values.ts';
 import { isOnRequest } from '../../engine/entry-points/invoke.ts';
 import type { Invocation } from '../../engine/interpreter.ts';
 import { looksLikeReading } from '../../name-guesses/locks.ts';
-import {
-  looksLikeCounting,
-  looksLikeDelivery,
-  looksLikeGuard,
-  looksLikePreparation,
-  looksLikeRequestCheck,
-} from '../../name-guesses/receipts.ts';
+import { looksLikeDelivery, looksLikeGuard, looksLikePreparation } from '../../name-guesses/receipts.ts';
 import { looksLikeResponse, looksLikeWorkOnRequest } from '../../name-guesses/responses.ts';
 import { isMadeForEffect, onlyLogsOrWaits, pathOfCall } from './effects.ts';
 import type { RecordSources } from './record-sources.ts';
@@ -72,10 +66,9 @@ export class OtherWork {
     const path = pathOfCall(callee, call);
     const name = path.at(-1) ?? '';
     if (onlyLogsOrWaits(callee, call) || onlyReads(name, call)) return;
-    if (!code.isAwaited && looksLikeCounting(name)) return;
     if (isOnRequest(callee)) {
       // `await request.user.save()` is work, and `await reply.send()` is the response.
-      const isAwaitedWork = code.isAwaited && !looksLikeResponse(path) && !looksLikeRequestCheck(name);
+      const isAwaitedWork = code.isAwaited && !looksLikeResponse(path) && !looksLikeGuard(name);
       if (isAwaitedWork || looksLikeWorkOnRequest(path)) this.#withEffects.add(entrySiteOf(site));
       return;
     }
