@@ -80,6 +80,21 @@ export const looksLikePreparation = (name: string): boolean => PREPARING_VERBS.t
 /** `verifySignature(request)` and `await claim(row)` only guard the work on their input. */
 export const looksLikeGuard = (name: string): boolean => GUARDING_VERBS.test(wordsIn(name)[0] ?? '');
 
+/** `const [order] = orders.splice(index, 1)` changes something, although its result is read. */
+export function looksLikeChange(name: string): boolean {
+  const [verb = ''] = wordsIn(name);
+  return [WRITING_VERBS, INSERTING_VERBS, DISPOSING_VERBS, /^(?:splice|shift|pop)$/].some((verbs) =>
+    verbs.test(verb),
+  );
+}
+
+/** `roles.includes(role)` and `User.exists(filter)` only answer a question. */
+export const looksLikeTest = (name: string): boolean =>
+  /^(?:exists|has|includes|some|every|test|startsWith|endsWith)$/.test(name);
+
+/** In `User.findById(id).lean()`, it is the call before `lean` that says what the query does. */
+export const looksLikeQueryOption = (name: string): boolean => /^(?:lean|exec|populate|toArray)$/.test(name);
+
 /** After `await sendMail(row)`, `markSent(row)` is about the mail. This can remove a report of a receipt. */
 export const looksLikeDelivery = (name: string): boolean =>
   /^send (?:\w+ )?(?:e?mail|sms)$/.test(wordsIn(name).join(' '));

@@ -14,6 +14,7 @@ import {
   shapeOf,
   type Value,
 } from '../../domain/values.ts';
+import { isOnRequest } from '../../engine/entry-points/invoke.ts';
 import { pathOfTerm } from '../../engine/calls/calls.ts';
 import { writtenPath } from '../../engine/calls/logger-calls.ts';
 import { literalsOf } from '../../engine/errors/reactions.ts';
@@ -22,6 +23,7 @@ import { instructionsOf, isCallersOutcome, isOnlyAwaited, isOnlyShared, isUnused
 import { looksLikeAlert } from '../../name-guesses/alerts.ts';
 import { loggingNamedBy } from '../../name-guesses/logging.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
+import { looksLikeResponse } from '../../name-guesses/responses.ts';
 import { isModelCode } from '../../project/project.ts';
 
 /** A call, a write, or the end of an entry point. */
@@ -54,6 +56,13 @@ export function effectOf(
 
 export const pathOfCall = (callee: Value, call: Invocation): readonly string[] =>
   writtenPath(call) ?? pathOfTerm(callee);
+
+/**
+ * Whether a call is on the request of its entry point, or on a response. An injected service, as in
+ * `this.orders.save(order)`, is an argument too, but one of the constructor.
+ */
+export const isOnOwnRequest = (callee: Value, call: Invocation): boolean =>
+  isOnRequest(callee, looksLikeResponse(pathOfCall(callee, call)) ? undefined : call.site);
 
 /** The name in `ALERT_URL` or `settings.slackUrl`, or a literal address. */
 const addressIn = (value: Value | undefined): string | undefined =>

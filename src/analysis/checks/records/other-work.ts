@@ -9,19 +9,22 @@
 import { entrySiteOf, type Site } from '../../domain/sites.ts';
 import type { State } from '../../domain/state.ts';
 import { constantTextOf, type Value } from '../../domain/values.ts';
-import { isOnRequest } from '../../engine/entry-points/invoke.ts';
-import type { Invocation } from '../../engine/interpreter.ts';
+import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
 import { looksLikeReading } from '../../name-guesses/locks.ts';
 import { looksLikeDelivery, looksLikeGuard, looksLikePreparation } from '../../name-guesses/receipts.ts';
 import { looksLikeResponse, looksLikeWorkOnRequest } from '../../name-guesses/responses.ts';
-import { isMadeForEffect, onlyLogsOrWaits, pathOfCall } from './effects.ts';
+import { onlyChecksOrCounts, type SkippedCall } from './checking-functions.ts';
+import { isMadeForEffect, isOnOwnRequest, onlyLogsOrWaits, pathOfCall } from './effects.ts';
 import type { RecordSources } from './record-sources.ts';
 
 /** A call or a write that may change something outside the entry point. */
 interface Work {
-  readonly isAwaited: boolean;
+  readonly call?: SkippedCall;
+  /** It is an effect whatever it gets, and even without waiting. */
+  readonly isEffect?: boolean;
+  readonly isAwaited?: boolean;
   /** It sends its data to a person, as `sendMail(row)` does. */
-  readonly isDelivery: boolean;
+  readonly isDelivery?: boolean;
   /** What its arguments are computed from. */
   readonly data: Set<Value>;
 }
@@ -38,25 +41,19 @@ export class OtherWork {
   /** The work of each entry point, by its site. */
   readonly #work = new Map<Site | undefined, Map<Site, Work>>();
 
-  /** The entry points that make a call for its effect, whatever it gets and even without waiting. */
-  readonly #withEffects = new Set<Site | undefined>();
-
+  private readonly interpreter: Interpreter;
   private readonly sources: RecordSources;
 
-  constructor(sources: RecordSources) {
+  constructor(interpreter: Interpreter, sources: RecordSources) {
+    this.interpreter = interpreter;
     this.sources = sources;
   }
 
-  note(
-    state: State,
-    site: Site,
-    values: readonly Value[],
-    { isAwaited = false, isDelivery = false } = {},
-  ): void {
+  note(state: State, site: Site, values: readonly Value[], traits: Omit<Work, 'data'> = {}): void {
     if (!state.isOnSuccessPath) return;
     const { data } = this.#work
       .getOrInsertComputed(entrySiteOf(site), () => new Map())
-      .getOrInsertComputed(site, () => ({ isAwaited, isDelivery, data: new Set() }));
+      .getOrInsertComputed(site, () => ({ ...traits, data: new Set() }));
     for (const part of this.sources.dataIn(state, values)) data.add(part);
   }
 
@@ -66,35 +63,38 @@ export class OtherWork {
     const path = pathOfCall(callee, call);
     const name = path.at(-1) ?? '';
     if (onlyLogsOrWaits(callee, call) || onlyReads(name, call)) return;
-    if (isOnRequest(callee)) {
+    if (isOnOwnRequest(callee, call)) {
       // `await request.user.save()` is work, and `await reply.send()` is the response.
       const isAwaitedWork = code.isAwaited && !looksLikeResponse(path) && !looksLikeGuard(name);
-      if (isAwaitedWork || looksLikeWorkOnRequest(path)) this.#withEffects.add(entrySiteOf(site));
+      if (isAwaitedWork || looksLikeWorkOnRequest(path)) this.note(state, site, [], { isEffect: true });
       return;
     }
-    if (!looksLikeGuard(name)) this.#withEffects.add(entrySiteOf(site));
     // A guard that is awaited may still be the purpose of a route, as `await verifyEmail(token)` is.
     this.note(state, site, looksLikeGuard(name) ? [] : [receiver, ...args], {
+      call: { callee, receiver, isForEffect: isMadeForEffect(call) },
+      isEffect: !looksLikeGuard(name),
       isAwaited: code.isAwaited,
       isDelivery: looksLikeDelivery(name),
     });
   }
 
   #beside(begin: Site): [Site, Work][] {
-    return [...(this.#work.get(entrySiteOf(begin)) ?? [])];
+    return [...(this.#work.get(entrySiteOf(begin)) ?? [])].filter(
+      ([, { call }]) => !call || !onlyChecksOrCounts(call, this.interpreter),
+    );
   }
 
   /** The sites of the work that gets a source of a transaction's records. */
   onSourcesOf(begin: Site, only?: 'deliveries'): Site[] {
     return this.#beside(begin)
-      .filter(([, { isDelivery }]) => isDelivery || !only)
+      .filter(([, { isDelivery }]) => isDelivery === true || !only)
       .filter(([, { data }]) => [...data].some((part) => this.sources.isSource(begin, part)))
       .map(([site]) => site);
   }
 
   /** Whether the entry point of a transaction has any other effect, such as starting a background job. */
   hasEffectBeside(begin: Site): boolean {
-    return this.#withEffects.has(entrySiteOf(begin));
+    return this.#beside(begin).some(([, { isEffect }]) => isEffect);
   }
 
   /** Whether the entry point of a transaction waits for other work, or gives it a source of the records. */

@@ -339,7 +339,8 @@ describe('records that may only describe their input', () => {
     },
   );
 
-  // knownMiss: each of these calls counts as another effect, so the record is taken to be best-effort.
+  // knownMiss: a package's function is not read. It counts as another effect, so the record is taken to be
+  // best-effort.
   it.fails.each([
     "db.countRequest('cancel');",
     'db.ensureAdmin(req.user);',

@@ -1,0 +1,116 @@
+import { describe, expect, it } from 'vitest';
+import { TestProject } from '../../../../harness/linted-project.ts';
+import { QUEUED_PUBLISHER } from '../../../../harness/publisher-program.ts';
+
+const RULE = 'require-transaction-end';
+const IMPORTS = `import assert from 'node:assert';
+import { createError, db, jwt, knex, logger, requests, User } from 'acme';`;
+const BUS = `${QUEUED_PUBLISHER}\nexport { publish };`;
+const LOGGED = 'try { await publish({ text: req.user.id }); } catch (error) { console.error(error); }';
+
+const CALLED = 'step(req.user);';
+const AWAITED = 'await step(req.user);';
+const TESTED = 'if (!(await step(req.user))) return res.sendStatus(403);';
+
+function rulesWith(use: string, body: string, declarations = ''): string[] {
+  const project = new TestProject({
+    'bus.js': BUS,
+    'step.js': `${IMPORTS} ${declarations}
+export ${use === CALLED ? '' : 'async'} function step(user) { ${body} }`,
+    'route.js': `import { publish } from './bus.js'; import { step } from './step.js';
+export async function cancel(req, res) { ${use} ${LOGGED} res.sendStatus(202); }`,
+  });
+  return project.lint('route.js');
+}
+
+describe('a lost command is reported', () => {
+  it.each([
+    [CALLED, "if (!user?.roles.includes('admin')) throw new Error('no');"],
+    [CALLED, "if (!user.admin) { logger.warn('no'); const e = createError(); e.status = 403; throw e; }"],
+    [CALLED, 'assert.ok(user.admin);'],
+    [AWAITED, 'if (!(await User.findById(user.id))) throw createError(403);'],
+    [AWAITED, 'try { jwt.verify(user.token); } catch { throw createError(401); }'],
+    [TESTED, "const { rows } = await db.query('SELECT 1 FROM admins'); return rows.length > 0;"],
+    [TESTED, "return (await User.findById(user.id).lean()).roles.some((role) => role === 'admin');"],
+    [TESTED, 'return User.exists({ id: user.id });'],
+  ])('after an imported check: %s %s', (use, body) => {
+    expect(rulesWith(use, body)).toEqual([RULE]);
+  });
+
+  it('after a check with a helper and an error class of its own', () => {
+    const declarations = `class Forbidden extends Error { constructor() { super('no'); this.status = 403; } }
+const mayCancel = (user) => user.roles.includes('admin');`;
+
+    expect(rulesWith(CALLED, 'if (!mayCancel(user)) throw new Forbidden();', declarations)).toEqual([RULE]);
+  });
+
+  it.each([
+    ['requests.labels(user.role).inc();', ''],
+    ['total++;', 'let total = 0;'],
+    ['counts[user.role] = (counts[user.role] ?? 0) + 1;', 'const counts = {};'],
+    ['counts.set(user.role, (counts.get(user.role) ?? 0) + 1);', 'const counts = new Map();'],
+  ])('after an imported counter: %s', (body, declarations) => {
+    expect(rulesWith(CALLED, body, declarations)).toEqual([RULE]);
+  });
+});
+
+describe('a best-effort event is accepted', () => {
+  it.each([
+    [AWAITED, "if (!(await db.query('UPDATE orders SET open = 0')).rowCount) throw createError(404);"],
+    [AWAITED, "return knex('orders').insert(user).returning('*').first();"],
+    [AWAITED, "if (!(await fetch(user.url, { method: 'POST' })).ok) throw createError(502);"],
+    [AWAITED, "console.log('mail for', user.id);"],
+    [TESTED, "return (await knex('orders').del().where({ id: user.id })) > 0;"],
+    [TESTED, 'const request = db.cancel(user); return (await request).ok;'],
+    [CALLED, 'const [order] = db.orders.splice(0, 1); if (!order) throw createError(404);'],
+    [CALLED, 'db.isPaused = true;'],
+    [CALLED, 'setTimeout(() => db.cancel(user), 5);'],
+  ])('after imported work: %s %s', (use, body) => {
+    expect(rulesWith(use, body)).toEqual([]);
+  });
+
+  it('after a check that calls the work', () => {
+    const body = 'if (!user) throw createError(404); await cancel(user);';
+
+    expect(rulesWith(AWAITED, body, 'const cancel = (user) => db.cancel(user.id);')).toEqual([]);
+  });
+});
+
+it.each([
+  ['if (!user.admin) throw createError(403);', [RULE]],
+  ['if (!user.admin) throw createError(403); await this.orders.step(user);', []],
+])('reads the method of an imported class: %s', (body, rules) => {
+  const project = new TestProject({
+    'bus.js': BUS,
+    'access.js': `${IMPORTS}\nexport class Access { async step(user) { ${body} } }`,
+    'route.ts': `import { publish } from './bus.js'; import { Access } from './access.js';
+export class Controller {
+  constructor(private readonly access: Access) {}
+  async cancel(req, res) { await this.access.step(req.user); ${LOGGED} res.sendStatus(202); }
+}`,
+  });
+
+  expect(project.lint('route.ts')).toEqual(rules);
+});
+
+it.each([
+  ['if (!(await this.repository.findOneBy({ id: dto.id }))) throw createError(404);', [RULE]],
+  ['await this.repository.save(dto);', []],
+])('reads the service that NestJS injects: %s', (body, rules) => {
+  const project = new TestProject({
+    'bus.js': BUS,
+    'orders.js': `${IMPORTS}\nexport class Orders { async step(dto) { ${body} } }`,
+    'route.ts': `import { Body, Controller, Post } from '@nestjs/common';
+import { publish } from './bus.js'; import { Orders } from './orders.js';
+@Controller() export class OrdersController {
+  constructor(private readonly orders: Orders) {}
+  @Post() async place(@Body() dto) {
+    await this.orders.step(dto);
+    try { await publish({ text: JSON.stringify(dto) }); } catch (error) { console.error(error); }
+    return { ok: true };
+  }
+}`,
+  });
+
+  expect(project.lint('route.ts')).toEqual(rules);
+});
