@@ -80,13 +80,22 @@ export const looksLikePreparation = (name: string): boolean => PREPARING_VERBS.t
 /** `verifySignature(request)` and `await claim(row)` only guard the work on their input. */
 export const looksLikeGuard = (name: string): boolean => GUARDING_VERBS.test(wordsIn(name)[0] ?? '');
 
-/** `const [order] = orders.splice(index, 1)` changes something, although its result is read. */
-export function looksLikeChange(name: string): boolean {
-  const [verb = ''] = wordsIn(name);
-  return [WRITING_VERBS, INSERTING_VERBS, DISPOSING_VERBS, /^(?:splice|shift|pop)$/].some((verbs) =>
-    verbs.test(verb),
-  );
+/** The steps of a chain that make it a write, as in `knex('orders').del().where({ id })`. */
+const WRITING_STEPS = /^(?:insert|update|del|delete|increment|decrement|post|put|patch|add|push|splice)$/;
+
+/** `orders.remove(id)` and `got.post(url).json()` change something, even if their result is read. */
+export function looksLikeChange(path: readonly string[]): boolean {
+  const [verb = ''] = wordsIn(path.at(-1) ?? '');
+  const hasVerb = [WRITING_VERBS, INSERTING_VERBS, DISPOSING_VERBS].some((verbs) => verbs.test(verb));
+  return hasVerb || path.slice(1).some((step) => WRITING_STEPS.test(step));
 }
+
+/** Without `await`, `createHmac()` and `createQueryBuilder()` only make an object. */
+export const looksLikeBuilder = (name: string): boolean => /^create[A-Z]/.test(name);
+
+/** A timer, a child process and a promise chain go on after their caller has returned. */
+export const looksLikeBackgroundWork = (path: readonly string[]): boolean =>
+  /^(?:set(?:Timeout|Immediate|Interval)|spawn|fork|then|catch|emit)$/.test(path.at(-1) ?? '');
 
 /** `roles.includes(role)` and `User.exists(filter)` only answer a question. */
 export const looksLikeTest = (name: string): boolean =>

@@ -16,13 +16,14 @@ import {
 import { readInstance } from '../../engine/calls/unread-classes.ts';
 import { fieldOf } from '../../engine/imports.ts';
 import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
-import type { Block, Call, IrFunction } from '../../ir/instructions.ts';
-import { allInstructionsOf, isCallersOutcome, isUnused } from '../../ir/uses.ts';
+import { isConstant, type Block, type Call, type IrFunction, type Operand } from '../../ir/instructions.ts';
+import { calleeNameOf, isOnlyTested, isReturnedAtOnce } from '../../ir/uses.ts';
 import { looksLikeReading, looksLikeWriting } from '../../name-guesses/locks.ts';
 import { loggingNamedBy } from '../../name-guesses/logging.ts';
 import {
+  looksLikeBackgroundWork,
+  looksLikeBuilder,
   looksLikeChange,
-  looksLikeGuard,
   looksLikeQueryOption,
   looksLikeTest,
 } from '../../name-guesses/receipts.ts';
@@ -32,7 +33,7 @@ import { constantKeyOf, type Node } from '../../project/references.ts';
 /** A call that the engine has not executed. */
 export interface SkippedCall extends Pick<Invocation, 'receiver'> {
   readonly callee: Value;
-  readonly isForEffect: boolean;
+  readonly isAwaited: boolean;
 }
 
 function sourceOf(interpreter: Interpreter, { callee, receiver }: SkippedCall): IrFunction[] {
@@ -43,10 +44,12 @@ function sourceOf(interpreter: Interpreter, { callee, receiver }: SkippedCall): 
   return functionsIn(method ?? sourceValueOf(interpreter, callee));
 }
 
-const isLogging = (call: Call): boolean => !call.isAwaited && loggingNamedBy(call.path, true) !== undefined;
-
 const leadsToThrow = ({ terminator }: Block): boolean =>
   terminator.op === 'jump' ? leadsToThrow(terminator.target) : terminator.op === 'throw';
+
+/** Whether a call logs or counts. One that is awaited or returned may write, as `workLog.create()` does. */
+const isLogging = (call: Call): boolean =>
+  !call.isAwaited && call.isDiscarded === true && loggingNamedBy(call.path, true) !== undefined;
 
 /** The code of a function, without its logging and without what it does just before it throws. */
 function passingCodeOf(interpreter: Interpreter, fn: IrFunction): Node[] {
@@ -58,54 +61,74 @@ function passingCodeOf(interpreter: Interpreter, fn: IrFunction): Node[] {
   );
 }
 
-/** Whether a value is another one plus 1. */
-function isCount(node: Node | undefined): boolean {
+/** Whether an object outlives a call: it is read from `this`, an import or a variable of the top level. */
+function isShared(node: Node | undefined): boolean {
   const code = node?.code;
-  if (code?.op === 'step') return constantKeyOf(code.by) === '1';
-  return code?.op === 'prim' && code.operator === '+' && constantKeyOf(code.args[1]) === '1';
+  if (code?.op === 'load') return isShared(node?.sources.get(code.object));
+  if (code?.op === 'read') return code.variable.depth === 0 || code.variable.name === 'this';
+  return code?.op === 'import';
 }
 
-/** Whether a call of code that cannot be read may change something. */
-function mayWrite(call: Call, { fn, sources }: Node): boolean {
+/** Whether an operand is a number, a sum or the time. */
+function isMeasurement(operand: Operand | undefined, { sources }: Node): boolean {
+  if (operand !== undefined && isConstant(operand)) return typeof operand.constant === 'number';
+  const code = sources.get(operand)?.code;
+  if (code?.op === 'call') return code.path[0] === 'Date';
+  return code?.op === 'step' || (code?.op === 'prim' && code.operator === '+');
+}
+
+/** Whether an awaited call of unknown code only answers a question. */
+function isQuestion(call: Call, { fn }: Node): boolean {
   const name = call.path.findLast((part) => !looksLikeQueryOption(part)) ?? '';
-  const texts = [name, constantKeyOf(call.args[0]?.value) ?? ''];
-  if (!call.isAwaited) {
-    if (name === 'set' && isCount(sources.get(call.args[1]?.value))) return false;
-    if (looksLikeGuard(name) || call.path[0] === 'assert') return false;
-  }
   // The name `fetch` does not tell the method of the request.
-  if (name === 'fetch' || looksLikeChange(name) || texts.some(looksLikeWriting)) return true;
-  if (call.isDiscarded || isUnused(call, fn)) return true;
-  if (!call.isAwaited && !isCallersOutcome(call, fn)) return false;
-  return !texts.some(looksLikeReading) && !looksLikeTest(name) && !looksLikeWaitOrQuery(call.path);
+  if (name === 'fetch' || looksLikeChange(call.path) || looksLikeWriting(name)) return false;
+  const readsByName = looksLikeReading(name) || looksLikeTest(name) || looksLikeWaitOrQuery(call.path);
+  const selects = !call.isDiscarded && looksLikeReading(constantKeyOf(call.args[0]?.value) ?? '');
+  return readsByName || selects || isOnlyTested(call, fn);
 }
 
-/** Whether an instruction may change something outside its function, other than a count. */
-function isEffect(interpreter: Interpreter, node: Node): boolean {
+/** Whether a call that is not awaited changes a shared object, or starts work in the background. */
+function changesOrStarts(call: Call, node: Node): boolean {
+  if (looksLikeBackgroundWork(call.path)) return true;
+  const name = calleeNameOf(call);
+  // `counts.set(key, count + 1)` and `counter.add(1)` only count.
+  const amount = call.args[name === 'set' ? 1 : 0];
+  const counts = (name === 'set' || name === 'add') && isMeasurement(amount?.value, node);
+  if (counts || looksLikeBuilder(name)) return false;
+  return isShared(node.sources.get(call.receiver)) && looksLikeChange(call.path);
+}
+
+/**
+ * Whether an instruction does work that lasts.
+ *
+ * @param returnsPromise - Whether a call that its function returns is as good as awaited.
+ */
+function isWork(interpreter: Interpreter, node: Node, returnsPromise: boolean): boolean {
   const { code, fn, sources } = node;
-  if (code.op === 'store' || (code.op === 'write' && code.variable.depth < fn.depth)) {
-    return !isCount(sources.get(code.from));
-  }
+  if (code.op === 'write') return code.variable.depth === 0 && !isMeasurement(code.from, node);
+  if (code.op === 'store') return isShared(sources.get(code.object)) && !isMeasurement(code.from, node);
   // A promise that is awaited later may come from any call.
   if (code.op === 'await') return sources.get(code.from)?.code.op !== 'call';
   if (code.op !== 'call') return false;
+
+  const text = constantKeyOf(code.args[0]?.value) ?? '';
+  if (text.includes(' ') && looksLikeWriting(text)) return true;
+  if (!code.isAwaited && !(returnsPromise && isReturnedAtOnce(code, fn))) return changesOrStarts(code, node);
   // In `save(order) { return this.orders.save(order); }`, the name would lead back to the method itself.
   const isDirect = code.path.length === (code.path[0] === 'this' ? 2 : 1);
-  return !(isDirect && functionsNamed(interpreter, code).length > 0) && mayWrite(code, node);
+  const isRead = isDirect && functionsNamed(interpreter, code).some(({ isAsync }) => isAsync);
+  return !isRead && !isQuestion(code, node);
 }
 
-/** Whether the source of a function, and of those that it calls, shows that it only checks or counts. */
+/** Whether a function has a source, and neither it nor those that it calls show any work. */
 export const onlyChecksOrCounts = oncePer((call: SkippedCall, interpreter: Interpreter): boolean => {
   const functions = sourceOf(interpreter, call);
-  const reached = [
-    ...reachableFrom(functions, (fn) =>
-      passingCodeOf(interpreter, fn).flatMap((node) => functionsAt(interpreter, node)),
-    ),
-  ];
-  // `await sendMail(row)` that can neither reject nor answer is no check, even if it is still a stub.
-  const mayReject = reached.flatMap(allInstructionsOf).some(({ op }) => op === 'throw');
-  if (call.isForEffect && functions.some(({ isAsync }) => isAsync) && !mayReject) return false;
-
-  const code = reached.flatMap((fn) => passingCodeOf(interpreter, fn));
-  return functions.length > 0 && !code.some((node) => isEffect(interpreter, node));
+  const reached = reachableFrom(functions, (fn) =>
+    passingCodeOf(interpreter, fn).flatMap((node) => functionsAt(interpreter, node)),
+  );
+  const doesWork = (fn: IrFunction): boolean => {
+    const returnsPromise = fn.isAsync || (call.isAwaited && functions.includes(fn));
+    return passingCodeOf(interpreter, fn).some((node) => isWork(interpreter, node, returnsPromise));
+  };
+  return functions.length > 0 && ![...reached].some(doesWork);
 });

@@ -9,6 +9,7 @@
 import { entrySiteOf, type Site } from '../../domain/sites.ts';
 import type { State } from '../../domain/state.ts';
 import { constantTextOf, type Value } from '../../domain/values.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
 import type { Interpreter, Invocation } from '../../engine/interpreter.ts';
 import { looksLikeReading } from '../../name-guesses/locks.ts';
 import { looksLikeDelivery, looksLikeGuard, looksLikePreparation } from '../../name-guesses/receipts.ts';
@@ -19,7 +20,8 @@ import type { RecordSources } from './record-sources.ts';
 
 /** A call or a write that may change something outside the entry point. */
 interface Work {
-  readonly call?: SkippedCall;
+  /** Set if the source of the function may show that it is no work after all. */
+  readonly call?: SkippedCall | undefined;
   /** It is an effect whatever it gets, and even without waiting. */
   readonly isEffect?: boolean;
   readonly isAwaited?: boolean;
@@ -35,6 +37,13 @@ function onlyReads(name: string, call: Invocation): boolean {
   const query = constantTextOf(call.args[0]) ?? '';
   return !call.code?.isAwaited || [name, query].some(looksLikeReading) || looksLikePreparation(name);
 }
+
+/**
+ * A statement such as `await cancel(id);` is work, whatever its source shows. A controller has its checks in
+ * the services that its constructor gets, so those are read.
+ */
+const isTakenForWork = (callee: Value, call: Invocation): boolean =>
+  call.code?.isAwaited === true && isMadeForEffect(call) && !isArgument(callee);
 
 /** Its answers are final once all entry points have run. */
 export class OtherWork {
@@ -71,7 +80,7 @@ export class OtherWork {
     }
     // A guard that is awaited may still be the purpose of a route, as `await verifyEmail(token)` is.
     this.note(state, site, looksLikeGuard(name) ? [] : [receiver, ...args], {
-      call: { callee, receiver, isForEffect: isMadeForEffect(call) },
+      call: isTakenForWork(callee, call) ? undefined : { callee, receiver, isAwaited: code.isAwaited },
       isEffect: !looksLikeGuard(name),
       isAwaited: code.isAwaited,
       isDelivery: looksLikeDelivery(name),
