@@ -80,14 +80,12 @@ export const looksLikePreparation = (name: string): boolean => PREPARING_VERBS.t
 /** `verifySignature(request)` and `await claim(row)` only guard the work on their input. */
 export const looksLikeGuard = (name: string): boolean => GUARDING_VERBS.test(wordsIn(name)[0] ?? '');
 
-/** The steps of a chain that make it a write, as in `knex('orders').del().where({ id })`. */
-const WRITING_STEPS = /^(?:insert|update|del|delete|increment|decrement|post|put|patch|add|push|splice)$/;
+const CHANGING_VERBS = /^(?:increment|decrement|post|patch|push|splice)$/;
 
-/** `orders.remove(id)` and `got.post(url).json()` change something, even if their result is read. */
-export function looksLikeChange(path: readonly string[]): boolean {
-  const [verb = ''] = wordsIn(path.at(-1) ?? '');
-  const hasVerb = [WRITING_VERBS, INSERTING_VERBS, DISPOSING_VERBS].some((verbs) => verbs.test(verb));
-  return hasVerb || path.slice(1).some((step) => WRITING_STEPS.test(step));
+/** `orders.remove(id)` and `got.post(url)` change something, even if their result is read. */
+export function looksLikeChange(name: string): boolean {
+  const [verb = ''] = wordsIn(name);
+  return [WRITING_VERBS, INSERTING_VERBS, DISPOSING_VERBS, CHANGING_VERBS].some((verbs) => verbs.test(verb));
 }
 
 /** Without `await`, `createHmac()` and `createQueryBuilder()` only make an object. */
@@ -100,9 +98,6 @@ export const looksLikeBackgroundWork = (path: readonly string[]): boolean =>
 /** `roles.includes(role)` and `User.exists(filter)` only answer a question. */
 export const looksLikeTest = (name: string): boolean =>
   /^(?:exists|has|includes|some|every|test|startsWith|endsWith)$/.test(name);
-
-/** In `User.findById(id).lean()`, it is the call before `lean` that says what the query does. */
-export const looksLikeQueryOption = (name: string): boolean => /^(?:lean|exec|populate|toArray)$/.test(name);
 
 /** After `await sendMail(row)`, `markSent(row)` is about the mail. This can remove a report of a receipt. */
 export const looksLikeDelivery = (name: string): boolean =>

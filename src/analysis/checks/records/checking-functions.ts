@@ -24,11 +24,11 @@ import {
   looksLikeBackgroundWork,
   looksLikeBuilder,
   looksLikeChange,
-  looksLikeQueryOption,
+  looksLikeGuard,
   looksLikeTest,
 } from '../../name-guesses/receipts.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
-import { constantKeyOf, type Node } from '../../project/references.ts';
+import { constantKeyOf, find, type Node } from '../../project/references.ts';
 
 /** A call that the engine has not executed. */
 export interface SkippedCall extends Pick<Invocation, 'receiver'> {
@@ -69,22 +69,36 @@ function isShared(node: Node | undefined): boolean {
   return code?.op === 'import';
 }
 
-/** Whether an operand is a number, a sum or the time. */
-function isMeasurement(operand: Operand | undefined, { sources }: Node): boolean {
+function isSumOrTime({ code }: Node): boolean {
+  if (code.op === 'call') return code.path[0] === 'Date';
+  return code.op === 'step' || (code.op === 'prim' && code.operator === '+');
+}
+
+/** Whether an operand is a number, a sum or the time, or a variable that is assigned one of the last two. */
+function isMeasurement(operand: Operand | undefined, { sources, module }: Node): boolean {
   if (operand !== undefined && isConstant(operand)) return typeof operand.constant === 'number';
-  const code = sources.get(operand)?.code;
-  if (code?.op === 'call') return code.path[0] === 'Date';
-  return code?.op === 'step' || (code?.op === 'prim' && code.operator === '+');
+  const source = sources.get(operand);
+  if (source?.code.op !== 'read') return source !== undefined && isSumOrTime(source);
+  return find(module, 'write', source.code.variable).some((write) =>
+    write.sources.values().some(isSumOrTime),
+  );
+}
+
+/** The names of the calls in a chain, such as `lean` and `findById` in `User.findById(id).lean()`. */
+function stepsOf(node: Node | undefined): string[] {
+  if (node?.code.op !== 'call') return [];
+  const earlier = stepsOf(node.sources.get(node.code.receiver));
+  return [calleeNameOf(node.code), ...earlier.filter((name) => !looksLikeBuilder(name))];
 }
 
 /** Whether an awaited call of unknown code only answers a question. */
-function isQuestion(call: Call, { fn }: Node): boolean {
-  const name = call.path.findLast((part) => !looksLikeQueryOption(part)) ?? '';
+function isQuestion(call: Call, node: Node): boolean {
+  const steps = stepsOf(node);
   // The name `fetch` does not tell the method of the request.
-  if (name === 'fetch' || looksLikeChange(call.path) || looksLikeWriting(name)) return false;
-  const readsByName = looksLikeReading(name) || looksLikeTest(name) || looksLikeWaitOrQuery(call.path);
+  if (steps.some((name) => name === 'fetch' || looksLikeChange(name) || looksLikeWriting(name))) return false;
+  const readsByName = steps.some((name) => looksLikeReading(name) || looksLikeTest(name));
   const selects = !call.isDiscarded && looksLikeReading(constantKeyOf(call.args[0]?.value) ?? '');
-  return readsByName || selects || isOnlyTested(call, fn);
+  return readsByName || selects || looksLikeWaitOrQuery(call.path) || isOnlyTested(call, node.fn);
 }
 
 /** Whether a call that is not awaited changes a shared object, or starts work in the background. */
@@ -95,7 +109,10 @@ function changesOrStarts(call: Call, node: Node): boolean {
   const amount = call.args[name === 'set' ? 1 : 0];
   const counts = (name === 'set' || name === 'add') && isMeasurement(amount?.value, node);
   if (counts || looksLikeBuilder(name)) return false;
-  return isShared(node.sources.get(call.receiver)) && looksLikeChange(call.path);
+  if (!isShared(node.sources.get(call.receiver))) return false;
+  // A statement such as `socket.send(text);` is there for its effect. The callback of `forEach` is read.
+  const checks = looksLikeGuard(name) || call.path[0] === 'assert' || name === 'forEach';
+  return looksLikeChange(name) || (call.isDiscarded === true && !checks);
 }
 
 /**
@@ -113,7 +130,9 @@ function isWork(interpreter: Interpreter, node: Node, returnsPromise: boolean): 
 
   const text = constantKeyOf(code.args[0]?.value) ?? '';
   if (text.includes(' ') && looksLikeWriting(text)) return true;
-  if (!code.isAwaited && !(returnsPromise && isReturnedAtOnce(code, fn))) return changesOrStarts(code, node);
+  const isBuiltIn = interpreter.models.isGlobal(code.path[0] ?? '') && code.path[0] !== 'fetch';
+  const givesPromise = returnsPromise && isReturnedAtOnce(code, fn) && !isBuiltIn;
+  if (!code.isAwaited && !givesPromise) return changesOrStarts(code, node);
   // In `save(order) { return this.orders.save(order); }`, the name would lead back to the method itself.
   const isDirect = code.path.length === (code.path[0] === 'this' ? 2 : 1);
   const isRead = isDirect && functionsNamed(interpreter, code).some(({ isAsync }) => isAsync);

@@ -36,6 +36,8 @@ describe('a lost command is reported', () => {
     ],
     [TESTED, "const { rows } = await db.query('SELECT 1 FROM admins'); return rows.length > 0;"],
     [TESTED, "return (await User.findById(user.id).lean()).roles.some((role) => role === 'admin');"],
+    [TESTED, 'return Boolean(await db.post.findUnique({ where: { id: user.id } }));'],
+    [TESTED, "return User.findOne({ id: user.id }).sort('name').exec();"],
     [TESTED, 'return User.exists({ id: user.id });'],
   ])('after an imported check: %s %s', (use, body) => {
     expect(rulesWith(use, body)).toEqual([RULE]);
@@ -54,6 +56,14 @@ describe('a lost command is reported', () => {
     expect(rulesWith(TESTED, "return db.variation('cancel', user);")).toEqual([RULE]);
   });
 
+  // knownMiss: any `fetch` counts as work, and so does a list that is stored.
+  it.fails.each([
+    [TESTED, 'return (await fetch(user.url)).ok;'],
+    [CALLED, 'db.hits.set(user.id, [...db.hits.get(user.id), Date.now()]);'],
+  ])('after a check that seems to write: %s %s', (use, body) => {
+    expect(rulesWith(use, body)).toEqual([RULE]);
+  });
+
   it('after a check with a helper and an error class of its own', () => {
     const declarations = `class Forbidden extends Error { constructor() { super('no'); this.status = 403; } }
 const mayCancel = (user) => user.roles.includes('admin');`;
@@ -65,6 +75,7 @@ const mayCancel = (user) => user.roles.includes('admin');`;
     ['requests.labels(user.role).inc();', ''],
     ['requests.add(1);', ''],
     ['stats.bytes += user.size; stats.lastAt = Date.now();', 'const stats = { bytes: 0 };'],
+    ['const count = (hits.get(user.id) ?? 0) + 1; hits.set(user.id, count);', 'const hits = new Map();'],
     ['total++;', 'let total = 0;'],
     ['counts[user.role] = (counts[user.role] ?? 0) + 1;', 'const counts = {};'],
     ['counts.set(user.role, (counts.get(user.role) ?? 0) + 1);', 'const counts = new Map();'],
@@ -86,9 +97,15 @@ describe('a best-effort event is accepted', () => {
     [TESTED, 'const request = db.cancel(user); return (await request).ok;'],
     [CALLED, 'const [order] = db.orders.splice(0, 1); if (!order) throw createError(404);'],
     [CALLED, 'db.isPaused = true;'],
+    [CALLED, 'db.socket.send(user.id);'],
     [CALLED, 'setTimeout(() => db.cancel(user), 5);'],
   ])('after imported work: %s %s', (use, body) => {
     expect(rulesWith(use, body)).toEqual([]);
+  });
+
+  // knownFalse: `Object.assign` is not known to change its first argument.
+  it.fails('after settings are changed in memory', () => {
+    expect(rulesWith(CALLED, 'Object.assign(settings, user);', 'const settings = {};')).toEqual([]);
   });
 
   // knownFalse: this looks like a counter of requests.
