@@ -24,7 +24,6 @@ import {
   looksLikeBackgroundWork,
   looksLikeBuilder,
   looksLikeChange,
-  looksLikeGuard,
   looksLikeTest,
 } from '../../name-guesses/receipts.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
@@ -109,10 +108,7 @@ function changesOrStarts(call: Call, node: Node): boolean {
   const amount = call.args[name === 'set' ? 1 : 0];
   const counts = (name === 'set' || name === 'add') && isMeasurement(amount?.value, node);
   if (counts || looksLikeBuilder(name)) return false;
-  if (!isShared(node.sources.get(call.receiver))) return false;
-  // A statement such as `socket.send(text);` is there for its effect. The callback of `forEach` is read.
-  const checks = looksLikeGuard(name) || call.path[0] === 'assert' || name === 'forEach';
-  return looksLikeChange(name) || (call.isDiscarded === true && !checks);
+  return isShared(node.sources.get(call.receiver)) && looksLikeChange(name);
 }
 
 /**

@@ -56,9 +56,10 @@ describe('a lost command is reported', () => {
     expect(rulesWith(TESTED, "return db.variation('cancel', user);")).toEqual([RULE]);
   });
 
-  // knownMiss: any `fetch` counts as work, and so does a list that is stored.
+  // knownMiss: any `fetch` counts as work, and so do a stored list and a step with a writing verb.
   it.fails.each([
     [TESTED, 'return (await fetch(user.url)).ok;'],
+    [TESTED, "return db.createQueryBuilder('u').addSelect('u.role').getOne();"],
     [CALLED, 'db.hits.set(user.id, [...db.hits.get(user.id), Date.now()]);'],
   ])('after a check that seems to write: %s %s', (use, body) => {
     expect(rulesWith(use, body)).toEqual([RULE]);
@@ -97,10 +98,19 @@ describe('a best-effort event is accepted', () => {
     [TESTED, 'const request = db.cancel(user); return (await request).ok;'],
     [CALLED, 'const [order] = db.orders.splice(0, 1); if (!order) throw createError(404);'],
     [CALLED, 'db.isPaused = true;'],
-    [CALLED, 'db.socket.send(user.id);'],
     [CALLED, 'setTimeout(() => db.cancel(user), 5);'],
   ])('after imported work: %s %s', (use, body) => {
     expect(rulesWith(use, body)).toEqual([]);
+  });
+
+  // knownFalse: without `await`, only a verb that is known to write tells work from a check.
+  it.fails('after a message on a socket', () => {
+    expect(rulesWith(CALLED, 'db.socket.send(user.id);')).toEqual([]);
+  });
+
+  // knownFalse: one step with a reading name makes the whole chain a question.
+  it.fails('after a mail is sent through a getter', () => {
+    expect(rulesWith(TESTED, 'return db.getTransport().sendMail(user);')).toEqual([]);
   });
 
   // knownFalse: `Object.assign` is not known to change its first argument.
@@ -142,6 +152,7 @@ it.each([
   ['await this.repository.findOneByOrFail({ id: dto.id });', [RULE]],
   ["if (!(await this.repository.createQueryBuilder('o').getOne())) throw createError(404);", [RULE]],
   ['if ((await this.usage.forTenant(dto.tenant)) > 9) throw createError(429);', [RULE]],
+  ['const order = await this.repository.findOneBy({ id: dto.id }); this.ensureOpen(order);', [RULE]],
   ['await this.repository.save(dto);', []],
   ['return this.repository.workLog.create(dto);', []],
 ])('reads the service that NestJS injects: %s', (body, rules) => {
