@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 3726be61aad01faa2cb4a74c358a71692273ca9f
+    rev: 5173c2a024e2a91498c232eb5d5def27b4115fa4
     hooks:
       - id: kafka-transactions
         args: [--fix]
