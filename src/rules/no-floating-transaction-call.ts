@@ -2,6 +2,7 @@
  * The checks behind this rule, in src/analysis:
  *
  * - checks/usage/floating.ts
+ * - checks/usage/forgotten-await.ts
  */
 import type { Finding } from '../analysis/result.ts';
 import { profileOf } from '../clients/index.ts';
@@ -72,7 +73,7 @@ export const noFloatingTransactionCall = createRule({
     },
     dropped: {
       problem: 'This drops the promise from {{call}}, so the code continues even if it fails.',
-      help: '{{wait}}.',
+      help: '{{wait}}{{catching}}.',
     },
     unhandled: {
       problem: 'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection.',
@@ -91,7 +92,13 @@ export const noFloatingTransactionCall = createRule({
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : id,
-      data: { advice, wait: howToWait(finding) },
+      data: {
+        advice,
+        wait: howToWait(finding),
+        catching: finding.endedByRethrow
+          ? ', and catch its error, which would otherwise end the process'
+          : '',
+      },
     };
   },
   candidates: awaitFixes,

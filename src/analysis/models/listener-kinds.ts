@@ -22,8 +22,8 @@ function isEventOfElements(interpreter: Interpreter, { state, receiver, args }: 
   return isStream(interpreter, optionOf(interpreter, state, receiver, interpreter.values.constant('input')));
 }
 
-/** The methods that end a stream's events, or remove a listener. */
-const STOPS_EVENTS = /^(?:destroy|close|unpipe|off|removeListener|removeAllListeners)$/;
+/** The methods that remove a listener. After `stream.destroy()`, Node.js still emits what it has buffered. */
+const STOPS_EVENTS = /^(?:off|removeListener|removeAllListeners)$/;
 
 /** The instructions that a function runs before its first branch. */
 const unconditionalCodeOf = ({ blocks }: IrFunction): Instruction[] =>
@@ -33,7 +33,7 @@ const unconditionalCodeOf = ({ blocks }: IrFunction): Instruction[] =>
     ),
   ].flatMap(({ instructions }) => instructions);
 
-/** Whether a listener takes one element only: `stream.destroy(); await publish(header);`. */
+/** Whether a listener takes one element only: `stream.off('data', first); await publish(header);`. */
 function stopsBeforeAwait(listener: IrFunction): boolean {
   const stops = (code: Instruction): boolean => code.op === 'call' && STOPS_EVENTS.test(calleeNameOf(code));
   const first = unconditionalCodeOf(listener).find((code) => code.op === 'await' || stops(code));

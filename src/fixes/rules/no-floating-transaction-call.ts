@@ -9,11 +9,12 @@ import {
   rejectionHandlerOf,
 } from '../../support/syntax/promise-chain.ts';
 import { calledMethod } from '../../support/syntax/static-name.ts';
+import { operationsIn } from '../calls.ts';
 import type { Candidate, FixContext } from '../candidate.ts';
 import { guarded, mayLogAbortError } from '../editing/abort-guard.ts';
 import { inserted, replaced, type Change } from '../editing/change.ts';
 import { inTurn } from '../editing/in-turn.ts';
-import { skipsCleanup } from '../preconditions/skipped-work.ts';
+import { skipsCleanup, skipsRelease } from '../preconditions/skipped-work.ts';
 
 type MessageIds = 'await' | 'loop' | 'makeAsync';
 
@@ -42,9 +43,9 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   if (!place || !canAwaitIn(fn)) return [];
   const isGuarded =
     (isAbort(context, call) && mayLogAbortError(context)) || rejectionHandlerOf(whole) !== undefined;
-  // Unless the error goes to a handler, it must not skip a response or the release of a resource. An abort
-  // counts as guarded if `guardFor` can give it a `.catch()` that only logs.
-  if (!isGuarded && !enclosingTry(whole)?.handler && skipsCleanup(context, whole)) return [];
+  // Unless the error goes to a handler, it must not skip a clean-up. An abort counts as guarded if
+  // `guardFor` can give it a `.catch()` that only logs.
+  if (!isGuarded && !enclosingTry(whole)?.handler && skipsNeededWork(context, whole)) return [];
 
   const candidate = awaiting(context, call, place);
   if (!candidate) return [];
@@ -52,6 +53,16 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   if (!fn || fn.async) return [candidate];
   const change = [inserted(fn.range[0], 'async '), ...candidate.change];
   return [{ change, messageId: 'makeAsync' }];
+}
+
+/**
+ * After a whole transaction, a call such as `res.json()` or `markSent(row)` is meant for a commit only. But a
+ * server that does not catch rejections, such as Express 4, would then not respond at all.
+ */
+function skipsNeededWork(context: FixContext, call: TSESTree.Node): boolean {
+  const isWholeTransaction = operationsIn(context, call).includes('begin');
+  const isAnswered = context.finding.endedByRethrow !== 'server';
+  return isWholeTransaction && isAnswered ? skipsRelease(context, call) : skipsCleanup(context, call);
 }
 
 const isAbort = ({ analysis }: FixContext, call: TSESTree.Node): boolean =>

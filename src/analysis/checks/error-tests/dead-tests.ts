@@ -17,7 +17,7 @@
 import { neverOccurs, type ClientId } from '../../../clients/index.ts';
 import { isCanonicalName } from '../../../taxonomy/index.ts';
 import { encloses } from '../../domain/sites.ts';
-import { functionsLeadingTo } from '../../engine/limits/gaps.ts';
+import { functionsLeadingTo, hasFollowedErrorsTo } from '../../engine/limits/gaps.ts';
 import type { Entry, Interpreter } from '../../engine/interpreter.ts';
 import { readsProperty } from '../../ir/property-reads.ts';
 import type { CheckContext } from '../check.ts';
@@ -79,6 +79,7 @@ function seesAllErrors(
   record: TestRecord,
   escapingEntries: EscapingEntries,
 ): boolean {
+  if (!hasFollowedErrorsTo(interpreter, record.site.at)) return false;
   // The runner's own error is fully known, but its `cause` can be any error.
   if (record.ofRunner) return record.ofRunner === 'error';
   // Errors of other operations may reach the test unseen if it is in another file, or if unknown code gets
@@ -96,7 +97,9 @@ const getsApplicationErrors = ({ applicationErrorHandlers }: Interpreter, { orig
 
 /** Whether errors that the analysis has not followed, and that are not the client's, may reach a test. */
 export const maySeeOtherErrors = (interpreter: Interpreter, record: TestRecord): boolean =>
-  mayGetOtherErrors(interpreter, record) || getsApplicationErrors(interpreter, record);
+  !hasFollowedErrorsTo(interpreter, record.site.at) ||
+  mayGetOtherErrors(interpreter, record) ||
+  getsApplicationErrors(interpreter, record);
 
 /** Whether a test may be meant for an error that does not come from this client. */
 function mayAskForOtherError(

@@ -25,7 +25,6 @@ import type { Site } from '../../domain/sites.ts';
 import type { Fact, State } from '../../domain/state.ts';
 import { fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.ts';
 import type { VariantTable } from '../../domain/variants.ts';
-import { hasFollowedErrorsTo } from '../../engine/limits/gaps.ts';
 import { isHandledForFramework } from '../../engine/servers/error-handlers.ts';
 import type { Entry } from '../../engine/interpreter.ts';
 import type { Block, Location } from '../../ir/instructions.ts';
@@ -257,8 +256,6 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       }
 
       for (const record of records.values()) {
-        // The analysis may have missed the error that makes the test true.
-        if (!hasFollowedErrorsTo(interpreter, record.site.at)) continue;
         record.seesOtherErrors ||= maySeeOtherErrors(interpreter, record);
         reportIfDead(context, record, escapingEntries);
       }

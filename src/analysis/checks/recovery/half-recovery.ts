@@ -18,7 +18,7 @@
 import { profileOf } from '../../../clients/index.ts';
 import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
 import { reachable } from '../../domain/reachability.ts';
-import type { Site } from '../../domain/sites.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
 import { creationSiteOf } from '../../domain/values.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import { lastingVariants } from '../../kafka/errors/effects.ts';
@@ -62,6 +62,13 @@ function isLeftInMap({ interpreter, state, producer }: OperationEvent, defect: D
   );
 }
 
+/** Whether the failed call has created the producer that the next call gets, as `producer ??= create()` does. */
+function isCreatedOnDemand({ error, origin, begin }: Suspect): boolean {
+  const creation = creationSiteOf(error.producer);
+  const failedCall = entrySiteOf(origin.site);
+  return creation !== undefined && entrySiteOf(creation) === failedCall && entrySiteOf(begin) !== failedCall;
+}
+
 export const halfRecovery: Check = (context) => {
   const { interpreter, fates } = context;
   const suspects: Suspect[] = [];
@@ -94,13 +101,17 @@ export const halfRecovery: Check = (context) => {
       for (const error of errors) noteIfBroken(event, error);
     },
     finish() {
-      for (const { error, origin, begin, defect } of suspects) {
+      for (const suspect of suspects) {
+        const { error, origin, begin, defect } = suspect;
         const broken = { ...origin, mask: fates.variantsLeftWith(defect, error, origin) };
         // Another path gets a working producer, as behind `if (Date.now() > expiry) await renew()`.
         if (broken.mask === 0n) continue;
         // The fate `closed` usually withdraws the report, since a health check may notice the close. That is
         // no excuse for a new producer without its `initTransactions()`.
-        const isKept = (fate: Fate): boolean => fate === 'closed' && defect === 'uninitialised';
+        // Nor is it for a producer that is created on demand, unless a flag such as `isHealthy` says so.
+        const isUnwatched =
+          defect === 'uninitialised' || (isCreatedOnDemand(suspect) && !fates.setsFlag(broken));
+        const isKept = (fate: Fate): boolean => fate === 'closed' && isUnwatched;
         reportError(context, broken, {
           kind: 'defunct-reuse',
           detail: defect,

@@ -33,6 +33,7 @@ import {
   looksLikeRelease,
   looksLikeWriting,
 } from '../../name-guesses/locks.ts';
+import { isBefore } from '../queries/report-sites.ts';
 
 /** The object of a method. A library's name stands for it, as in `async-sema:Sema().`. */
 function objectOf(callee: Value): Value | string | undefined {
@@ -132,7 +133,9 @@ export class ReleasedWaits {
 
   noteCall(callee: Value, call: Invocation): void {
     const { state, site, receiver } = call;
-    if (!state.sessions.some(({ end }) => end)) return;
+    // In `depots.map(async (depot) => { await query.toArray(); await publish(depot); })`, the next callback's
+    // query follows a transaction too.
+    if (!state.sessions.some(({ begin, end }) => end && !(begin && isBefore(site, begin)))) return;
     // The result of an `await` has the site of that wait.
     const awaits = [callee, receiver]
       .map(untyped)

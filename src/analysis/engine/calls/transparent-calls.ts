@@ -3,18 +3,20 @@
  * the caller gets the error of the send as if there were no `withSpan`.
  */
 import type { Outcome, State } from '../../domain/state.ts';
-import { isCallable, libraryNameOf, type Value } from '../../domain/values.ts';
+import { fieldNameOf, isCallable, libraryNameOf, type Value } from '../../domain/values.ts';
 import type { Call } from '../../ir/instructions.ts';
 import { instructionsOf, isCallersOutcome } from '../../ir/uses.ts';
 import { looksLikeProducer } from '../../name-guesses/clients.ts';
-import { looksLikeTransactionScope } from '../../name-guesses/locks.ts';
+import { looksLikeLock, looksLikeTransactionScope } from '../../name-guesses/locks.ts';
 import { isArgument } from '../entry-points/invoke.ts';
 import { throwApplicationError } from '../errors/error-flow.ts';
+import { fieldOf } from '../imports.ts';
 import type { Frame, Interpreter, Invocation } from '../interpreter.ts';
 import { mayThrow, runAsync } from '../promises.ts';
 import { registeredBy } from '../servers/registrations.ts';
 import { functionsIn } from './reached-code.ts';
 import { callbackInvocation } from './unknown-callbacks.ts';
+import { readInstance } from './unread-classes.ts';
 import { isRelevant } from './relevant-calls.ts';
 import { escape, LOGGER } from './unknown-calls.ts';
 
@@ -38,6 +40,24 @@ const hasOwnTransaction = (interpreter: Interpreter, callback: Value): boolean =
     (fn) =>
       interpreter.project.mayTransact(fn) && !fn.parameterNames.some((name = '') => looksLikeProducer(name)),
   );
+
+/**
+ * Whether a call such as `return this.mutex.run(task)` gives the promise of its task, even to a caller that
+ * forgets to await it. A method of the project shows that by its source, and any other by its name.
+ */
+function isLockOrQueue(
+  interpreter: Interpreter,
+  callee: Value,
+  { state, receiver, code }: Invocation,
+): boolean {
+  const name = fieldNameOf(callee);
+  const instance = name && readInstance(interpreter, state, receiver);
+  const method = instance && fieldOf(interpreter, state, instance, name);
+  if (!method) return code?.path.some(looksLikeLock) === true;
+  return functionsIn(method).some(
+    ({ isAsync, names }) => isAsync || names.has('then') || names.has('Promise'),
+  );
+}
 
 const PIPELINE = /^stream(?:\/promises:|:promises\.)pipeline$/;
 
@@ -74,7 +94,9 @@ export function isTransparent(
 
   // Outside a transaction the callback could be a listener, unless it takes nothing and the call is awaited.
   if (callback.kind !== 'closure' || callback.fn.parameters.length > 0) return false;
-  const isAwaited = code.isAwaited || (!code.isDiscarded && isAwaitedByCaller(frame));
+  const isAwaited =
+    code.isAwaited ||
+    (!code.isDiscarded && (isAwaitedByCaller(frame) || isLockOrQueue(interpreter, callee, call)));
   if (!isAwaited) return false;
   // The call must not register a handler. One that is awaited, and is not a library's, is assumed not to.
   const isUnknownAndAwaited = code.isAwaited && libraryNameOf(callee) === undefined;

@@ -9,11 +9,12 @@ import { functionsAt, irNodesIn, mayReach } from '../calls/reached-code.ts';
 import type { Interpreter, Position } from '../interpreter.ts';
 import { awaitValue } from '../promises.ts';
 
-/** Whether a value is an interval of `node:timers/promises` that outlasts any transaction. */
+/** Whether a value is an interval of `node:timers/promises`. Its elements are ticks, and not records. */
+export const isInterval = (value: Value): boolean => libraryNameOf(value) === 'timers/promises:setInterval()';
+
+/** Whether a value is an interval that outlasts any transaction. */
 const isLongInterval = (value: Value): boolean =>
-  value.kind === 'term' &&
-  libraryNameOf(value) === 'timers/promises:setInterval()' &&
-  durationOf(value.args[1]) >= LONGEST_TRANSACTION;
+  value.kind === 'term' && isInterval(value) && durationOf(value.args[1]) >= LONGEST_TRANSACTION;
 
 /** Whether an instruction assigns a field or an outer variable that is tested, as `isBusy = false` does. */
 function writesFlag({ code, fn, module }: Node): boolean {

@@ -5,19 +5,19 @@
  *
  * Any other entry point runs again only if some failure writes shared state, as `failures++` and
  * `producer = undefined` do. Nothing is reported in that call, since it may never happen, but it shows which
- * failures lead to a new producer.
+ * failures lead to a new producer. The exception is a function that closes and keeps a producer of its own.
  */
 import { MAX_OPTIONAL_STEPS, MAX_SECOND_CALLS } from '../../coverage-limits.ts';
 import { has, Status, type ErrorRecord } from '../../domain/errors.ts';
-import { contentsOf } from '../../domain/heap.ts';
+import { contentsOf, type HeapObject } from '../../domain/heap.ts';
 import { reachable, sharedAddresses, sharedContents } from '../../domain/reachability.ts';
 import { isUninitialised, type Session } from '../../domain/sessions.ts';
-import { Site } from '../../domain/sites.ts';
+import { entrySiteOf, Site } from '../../domain/sites.ts';
 import { newMark, State, type Outcome } from '../../domain/state.ts';
-import { isRejected } from '../../domain/values.ts';
+import { creationSiteOf, isNullish, isRejected, ownersOf, partsOf, type Value } from '../../domain/values.ts';
 import type { Location } from '../../ir/instructions.ts';
 import { behaviourOf } from './entry-kinds.ts';
-import { invoke } from './invoke.ts';
+import { invoke, isArgument } from './invoke.ts';
 import type { Entry, Invocation, Interpreter } from '../interpreter.ts';
 import { afterMiddleware } from '../servers/middleware.ts';
 import { searchOtherFiles } from '../servers/handler-search.ts';
@@ -81,6 +81,18 @@ function keepsClosedProducer({ values }: Interpreter, state: State): boolean {
   return closed !== undefined && reachable(values, state, state.shared.keys(), 'data').has(closed.producer);
 }
 
+/**
+ * Whether a failed call has closed a producer that it has created itself, and has left it in shared state.
+ * Code that creates its producer on demand, as `producer ??= create()` does, expects further calls.
+ */
+export function keepsOwnClosedProducer({ values }: Interpreter, state: State, error: ErrorRecord): boolean {
+  const { producer, origins } = error;
+  const creation = creationSiteOf(producer);
+  if (!creation || has(error, Status.Replaced) || !state.sessionOf(producer)?.isClosed) return false;
+  const isOwn = origins.some(({ site }) => entrySiteOf(site) === entrySiteOf(creation));
+  return isOwn && reachable(values, state, sharedAddresses(state), 'data').has(producer);
+}
+
 interface Start {
   readonly state: State;
   /** The errors that a next call is known to follow, and that can affect it. */
@@ -122,7 +134,7 @@ function withinLimit(starts: readonly Start[]): Start[] {
 
 /** The different states from which the entry point may run again. */
 function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly Outcome[]): Start[] {
-  const { repeats, consumes } = behaviourOf(entry);
+  const { repeats, consumes, hasUnknownCallers } = behaviourOf(entry);
   const mayReplace = outcomes.some(
     ({ state }) => state.marks & WROTE_FAILURE_STATE || state.errors.some(isReplaced),
   );
@@ -134,9 +146,13 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
     if (state.marks & STOPPED_BY_FAILURE && state.errors.some(isClosedInLoop)) continue;
     const isCalledAgain =
       !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
-    const certainErrors = isCalledAgain
-      ? state.errors.filter((error) => interpreter.host.outlastsCall(state, error))
-      : [];
+    // A function that closes its producer after a commit too is meant to run once.
+    const mayBeCalledAgain = hasUnknownCallers && !isAlwaysClosed && !(state.marks & STOPPED);
+    const certainErrors = state.errors.filter(
+      (error) =>
+        (isCalledAgain || (mayBeCalledAgain && keepsOwnClosedProducer(interpreter, state, error))) &&
+        interpreter.host.outlastsCall(state, error),
+    );
     const mayRecoverLater = (state.marks & WROTE_FAILURE_STATE) !== 0 || state.recoveryBranches.length > 0;
     // An application's error counts in a consumer, which may exit at the next record instead of rewinding.
     const mayNeedRecovery = ({ table }: ErrorRecord): boolean => table !== undefined || consumes === true;
@@ -171,10 +187,24 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
   return [...starts.values()];
 }
 
+/**
+ * Whether a call has removed data from its own input, as `delete payment.cardNumber` does. The second call
+ * gets the same arguments, but they stand for the next record or request.
+ */
+function isClearedInput(address: Value, { fields }: HeapObject, { sessions }: State): boolean {
+  const owners = ownersOf(address);
+  // `publishers[tenant]` is shared, and `link` in `publish(link, record)` may have the producer.
+  const isLookUp = owners.some((owner) => owner.kind === 'term' && ['index', 'entry'].includes(owner.op));
+  const holdsProducer = sessions.some(({ producer }) => ownersOf(producer).includes(address));
+  const isInput = partsOf(address).some((part) => isArgument(part)) && !isLookUp && !holdsProducer;
+  return isInput && fields.values().some(isNullish);
+}
+
 /** What a second call inherits from the state in which the first one has ended. */
 function inheritedState(interpreter: Interpreter, { state: before, errors }: Start): State {
   const state = new State(interpreter.shared);
-  state.replaceHeap(new Map(before.heap));
+  const kept = before.heap.entries().filter(([address, object]) => !isClearedInput(address, object, before));
+  state.replaceHeap(new Map(kept));
   clearSettledPromises(interpreter, state);
   // Closed producers stay closed. After an error, those that are not set up yet stay so. Without an
   // error, the call is made to see whether it reuses an ended transaction, so that one is kept.

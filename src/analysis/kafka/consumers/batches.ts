@@ -4,6 +4,7 @@ import { alternativesOf } from '../../domain/join.ts';
 import { reachable } from '../../domain/reachability.ts';
 import { fieldNameOf, nameIn, shapeOf, untyped, type Value } from '../../domain/values.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
 import type { Entry, Invocation, Interpreter } from '../../engine/interpreter.ts';
 import { reachableFrom } from '../../../support/work-list.ts';
 
@@ -61,6 +62,9 @@ export const isStartOfBatch = (value: Value): boolean => isBatch(objectWithField
 
 /** Whether a value is `batch.lastOffset`. */
 export const isEndOfBatch = (value: Value): boolean => isBatch(objectWithField(value, 'lastOffset'));
+
+/** Whether a value is the `resolveOffset` in the argument of a handler, even if that has no type. */
+export const isResolveOffset = (value: Value): boolean => isArgument(objectWithField(value, 'resolveOffset'));
 
 /** Whether a value is the record or the records that a consumer has delivered to the running entry point. */
 export function isDelivered({ entry }: Interpreter, value: Value): boolean {

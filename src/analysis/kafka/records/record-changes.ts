@@ -14,7 +14,8 @@ import {
 } from '../../domain/errors.ts';
 import { structuralValueOf, reachable } from '../../domain/reachability.ts';
 import type { State } from '../../domain/state.ts';
-import { partsOf, freshTermsOf, shapeOf, type Term, type Value } from '../../domain/values.ts';
+import { partsOf, freshTermsOf, shapeOf, ownersOf, type Term, type Value } from '../../domain/values.ts';
+import { isInterval } from '../../engine/collections/awaited-elements.ts';
 import { caughtErrors, errorsWhere, mark } from '../../engine/errors/error-flow.ts';
 import type { Interpreter } from '../../engine/interpreter.ts';
 import { isTakenFrom, PUT_BACK } from '../../engine/collections/queues.ts';
@@ -116,7 +117,9 @@ export const isRefetched = (payload: Term | undefined, error: ErrorRecord): bool
 
 /** Whether the path has taken another element of a collection, or another record, since the error. */
 export const hasAdvanced = ({ invalidated }: ErrorRecord): boolean =>
-  invalidated.some(({ op }) => op === 'advanced' || op === 'consumed');
+  invalidated.some(
+    (mark) => mark.op === 'consumed' || (mark.op === 'advanced' && !ownersOf(mark).some(isInterval)),
+  );
 
 /**
  * Whether a loop has taken another element since the error, and the failed records were made from the last.

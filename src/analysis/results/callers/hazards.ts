@@ -15,7 +15,14 @@ import { withCaughtErrors, type CallerLayer } from './layers.ts';
 import { Obligation, OPEN_ENDED } from './obligations.ts';
 import { mayConfirmAfterRethrow, mayEndInReceipt, mayPrecedeReceipt } from './receipt-calls.ts';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.ts';
-import { callsAfter, isLocalCall, isLogging, maySwallowErrors, type CallUse } from './uses.ts';
+import {
+  callsAfter,
+  goesOnAfterError,
+  isLocalCall,
+  isLogging,
+  maySwallowErrors,
+  type CallUse,
+} from './uses.ts';
 
 export interface Hazard {
   readonly kind: Concern;
@@ -79,6 +86,13 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
     return mayCatch && functionsThatTestErrors().has(fn);
   }
 
+  /** Whether nothing may wait for a call that can reject, or for a publisher that exits after a failure. */
+  function mayDropFailure(use: CallUse, obligations: number): boolean {
+    const { call, fn, runs } = use;
+    if (!runs || call.isAwaited || isReturnedAtOnce(call, fn) || goesOnAfterError(use)) return false;
+    return (obligations & Obligation.HandleErrors) !== 0 || layer.publisherBehind(use) !== undefined;
+  }
+
   /** Whether a receipt may follow, or a framework may take the end of the function for one. */
   function mayBeConfirmed(use: CallUse, obligations: number): boolean {
     const { call, fn } = use;
@@ -100,6 +114,7 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
     if (mayFail && fn.decorators.some(mayWrap)) return 'wrapper';
     if (obligations & Obligation.Serialise && !isSequential(use)) return 'overlap';
     if (obligations & Obligation.HandleErrors && mayTestError(use)) return 'error-test';
+    if (mayDropFailure(use, obligations)) return 'await';
     const mayFollowFailure = obligations & (Obligation.HandleErrors | Obligation.DoubtReturn);
     if (mayFollowFailure && mayBeConfirmed(use, obligations)) return 'receipt';
     // A script may publish before it has connected.

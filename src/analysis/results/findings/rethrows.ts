@@ -66,10 +66,18 @@ function isPollLoop(loop: TSESTree.Node): boolean {
 
 /** See {@link Finding.endedByRethrow}. */
 export function endedByRethrow(
-  { kind, origin }: CheckReport,
+  { kind, origin, site }: CheckReport,
   nodes: Nodes,
   run: Run,
 ): Finding['endedByRethrow'] {
+  // An added `await` passes the error on, as a rethrow does.
+  if (kind === 'floating') {
+    const isCaught = site.chain.some(({ at }) => {
+      const node = nodes.get(at);
+      return node !== undefined && enclosingTry(node)?.handler;
+    });
+    return isCaught ? undefined : run.unguardedEntries.get(entrySiteOf(site));
+  }
   if (!origin?.handler) return undefined;
   const { handler, begin } = origin;
   // A rethrow is meant to end a loop that repeats a send, or the transaction of a replay or a futile retry.

@@ -102,7 +102,7 @@ function isOnlyCalledByImporters({ entry }: FailureSummary, context: Context): b
 }
 
 /**
- * Whether an error leaves a transaction open, and every caller then exits or replaces the producer. Either
+ * Whether an error leaves a transaction open, and every caller then exits or closes the producer. Either
  * ends the transaction:
  *
  *   await begin(); producer.produce(…); await commit(); // publish.js
@@ -119,16 +119,17 @@ function isTransactionEnded(report: CheckReport, context: Context): boolean {
     footprints,
     isOfTransaction(savedCommitsOf(report, context)),
   );
-  if (failures.length === 0 || !failures.every(({ isEnded }) => isEnded)) return false;
-  // Other errors, such as the application's own, may still leave the transaction open.
-  if (outermost.some(({ isLeftOpen }) => isLeftOpen)) return false;
+  // An exported `save()` may leave it to its own callers. A route that calls `save()` has none.
+  const endsIt = (failure: FailureSummary): boolean =>
+    !failure.isLeftOpen || (failure.hasUnknownCallers && !outermost.includes(failure));
+  if (outermost.length === 0 || !failures.every(endsIt)) return false;
 
   // The file's own entry points must end it too, unless only those importers call them.
   return footprintOf(context.run)
     .failures.filter(isOfTransaction(commitLinesOf(report, context.run)))
     .every(
       (failure) =>
-        failure.isEnded || (failure.hasUnknownCallers && isOnlyCalledByImporters(failure, context)),
+        !failure.isLeftOpen || (failure.hasUnknownCallers && isOnlyCalledByImporters(failure, context)),
     );
 }
 
@@ -150,7 +151,31 @@ function isFailedAbortHandled(report: CheckReport, context: Context): boolean {
   const isReportedThere = outermostFiles
     .flatMap(({ reports }) => reports)
     .some((other) => other.kind === report.kind && other.commits.some((commit) => commits.includes(commit)));
-  return outermostFiles.length > 0 && !isReportedThere;
+  // A dropped call in an endless loop has no outcome. The missing `await` is reported in its place.
+  const isDropped = context
+    .importers()
+    .footprints.flatMap(({ reports }) => reports)
+    .some((other) => other.kind === 'floating' && other.commits.some((commit) => commits.includes(commit)));
+  return (outermostFiles.length > 0 || isDropped) && !isReportedThere;
+}
+
+/**
+ * Whether an exported function keeps the producer that it has closed, but every caller then stops or has the
+ * producer replaced:
+ *
+ *   catch (error) { await producer.disconnect(); throw error; } // publish.js
+ *   publish(records).catch(() => process.exit(1));              // main.js
+ */
+function isClosedProducerUnused(report: CheckReport, context: Context): boolean {
+  const isInSecondCall = entrySiteOf(report.site) !== entrySiteOf(report.call);
+  if (report.kind !== 'defunct-reuse' || !isInSecondCall || isCalledByFramework(report, context))
+    return false;
+  const { outermost } = failuresAfter(report, context);
+  return (
+    context.importers().isComplete &&
+    outermost.length > 0 &&
+    !outermost.some(({ staysClosed }) => staysClosed)
+  );
 }
 
 /**
@@ -178,6 +203,7 @@ export function withoutExcusedReports(run: Run, linted: ExaminedFile): Run {
     swallowing.includes(report) ||
     isTransactionEnded(report, context) ||
     isFailedAbortHandled(report, context) ||
+    isClosedProducerUnused(report, context) ||
     (blocking.includes(report) && context.importers().isComplete);
   const reports = run.reports.filter((report) => !isExcused(report));
   if (reports.length === run.reports.length && blocking.length === 0) return run;

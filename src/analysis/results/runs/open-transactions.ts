@@ -14,12 +14,15 @@ import { failureListenersOf } from '../../engine/entry-points/workers.ts';
 import type { Exit, Interpreter } from '../../engine/interpreter.ts';
 import type { Observer } from '../../kafka/events.ts';
 
-/** Whether an uncaught error ends a script, or goes to a job queue's listener, which may exit. */
+/**
+ * Whether an uncaught error is the unhandled rejection of a timer or a listener. The application's own may also
+ * end a script, or go to a job queue's listener, which may exit.
+ */
 function mayEndProcess(interpreter: Interpreter, { entry, kind }: Exit, error: ErrorRecord): boolean {
   if (kind !== 'throw' && has(error, Status.Caught)) return false;
-  return (
-    behaviourOf(entry).runsOnce === true || failureListenersOf(interpreter).has(interpreter.coverage.current)
-  );
+  const { runsOnce, isResultDiscarded } = behaviourOf(entry);
+  if (isResultDiscarded) return true;
+  return !error.table && (runsOnce ?? failureListenersOf(interpreter).has(interpreter.coverage.current));
 }
 
 /** @param leftOpen - Gets the begins of those transactions. */

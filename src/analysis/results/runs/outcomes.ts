@@ -14,7 +14,7 @@
  * fate of the producer, and checks/records that of the records.
  */
 import type { CheckContext } from '../../checks/check.ts';
-import { isHandled, type Fate } from '../../checks/recovery/fates/fate.ts';
+import type { Fate } from '../../checks/recovery/fates/fate.ts';
 import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
 import type { State } from '../../domain/state.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
@@ -45,8 +45,8 @@ export interface Outcome extends Path {
   readonly fate: Fate;
   /** The path keeps the producer, but a listener, an error handler or the next call may replace it. */
   readonly mayRecoverLater: boolean;
-  /** The path exits, or closes or replaces the producer, which ends an open transaction. */
-  readonly isEnded: boolean;
+  /** The producer is closed and kept, and another transaction may follow. */
+  readonly staysClosed: boolean;
   /** Another transaction gets the producer. */
   readonly isReused: boolean;
   /** No later call follows, for example because the script ends. */
@@ -77,7 +77,7 @@ export function recordOutcomes(
     error,
     origins: error.origins,
     entry: interpreter.coverage.current,
-    hasUnknownCallers: interpreter.entry?.kind === 'exported' || interpreter.entry?.kind === 'callback',
+    hasUnknownCallers: behaviourOf(interpreter.entry).hasUnknownCallers === true,
     isAborted: error.abort !== undefined,
     errorCount: state.errors.length,
     isBehindLimit: state.recoveryBranches.some(({ kind }) => kind === 'limit'),
@@ -103,7 +103,7 @@ export function recordOutcomes(
       ...recordsAfter(error),
       fate,
       mayRecoverLater: false,
-      isEnded: fate !== 'kept',
+      staysClosed: fate === 'closed',
       isReused: fate === 'kept',
       isLastUse: false,
       isFailure: false,
@@ -116,7 +116,6 @@ export function recordOutcomes(
     const { state, kind, value, entry } = exit;
     const path = pathOf(state, error);
     const propagates = kind === 'throw' || (errorsIn(interpreter, state, [value]) & error.bit) !== 0;
-    const isEnded = isHandled(fates.fateAtExit(exit, error));
     const runsAgain = !!behaviourOf(entry).repeats && fates.lifetimes.mayRunAgain(exit, error);
     const isLastUse = deferIsLastUse(context, exit, error, propagates);
     const computeEnding = fates.deferEnding(exit, error);
@@ -127,7 +126,7 @@ export function recordOutcomes(
         ...recordsAfter(error, exit),
         fate,
         mayRecoverLater,
-        isEnded,
+        staysClosed: fate === 'closed' && (runsAgain || path.hasUnknownCallers),
         isReused: runsAgain && fate === 'kept' && !mayRecoverLater,
         isLastUse: isLastUse(),
         isFailure: kind !== 'return',

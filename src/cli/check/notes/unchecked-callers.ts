@@ -14,6 +14,7 @@ const CHECKS: Readonly<Record<Concern, string>> = {
   offsets: 'Make sure that the consumed offsets are sent in the transaction, or that duplicates do no harm.',
   'error-test': "Make sure that the tests of the error match the client's errors.",
   receipt: 'Make sure that a failed call is not taken for a commit.',
+  await: 'Make sure that the call is awaited.',
   'start-up': 'Make sure that the producer is connected first.',
 };
 

@@ -156,7 +156,7 @@ describe('work that a loop or a listener starts', () => {
     ["stream.once('data', publish);"],
     ["stream.on('data', async (row) => { stream.pause(); await publish(row); stream.resume(); });"],
     ["let tail = Promise.resolve(); stream.on('data', (row) => { tail = tail.then(() => publish(row)); });"],
-    ["stream.on('data', async (row) => { stream.destroy(); await publish(row); });"],
+    ["stream.on('data', async (row) => { stream.destroy(); await publish(row); });", OVERLAP],
     ["stream.on('data', async function first(row) { stream.off('data', first); await publish(row); });"],
     ["stream.on('data', async (row) => { await publish(row); stream.destroy(); });", OVERLAP],
     [
@@ -169,8 +169,7 @@ describe('work that a loop or a listener starts', () => {
     ["createInterface({ input: process.stdin }).on('line', publish);"],
   ]);
 
-  // knownMiss: the listener's first call is judged by its name, whichever stream it is made on.
-  it.fails('reports a `data` listener that ends another stream', () => {
+  it('reports a `data` listener that ends another stream', () => {
     const code = program("stream.on('data', async (row) => { other.destroy(); await publish(row); });");
 
     expect(messageTextsOf(code)).toHaveLength(1);

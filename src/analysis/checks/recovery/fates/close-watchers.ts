@@ -55,8 +55,9 @@ export class CloseWatchers {
   readonly #effects = new Map<Site, Map<Site, bigint>>();
   /**
    * The calls and stores that cannot signal a failure: those that also run after a success, calls on a
-   * parameter (`response.send()`), calls that compute an argument (`format` in `log(format(error))`), and
-   * calls that concern only a consumer (`consumer.seek(partition, offset)`) or a message (`channel.nack()`).
+   * parameter (`response.send()`), calls that compute an argument (`format` in `log(format(error))`) or an
+   * error (`throw new HttpError(503)`), and calls that concern only a consumer
+   * (`consumer.seek(partition, offset)`) or a message (`channel.nack()`).
    */
   readonly #nonSignals = new Set<Site>();
   /** A `lastCommit = Date.now()` after a commit, which shows a health check that the commits have stopped. */
@@ -96,7 +97,8 @@ export class CloseWatchers {
     },
     calledUnknown: (callee, call) => {
       const { state, site, code } = call;
-      if (code?.isOperand === true || isArgument(callee)) this.#nonSignals.add(site);
+      if (code?.isOperand === true || code?.isThrown === true || isArgument(callee))
+        this.#nonSignals.add(site);
       if (settlesMessage(libraryNameOf(callee) ?? '')) this.#nonSignals.add(site);
       if (state.errors.length > 0 && concernsOnlyConsumer(this.interpreter, callee, call)) {
         this.#nonSignals.add(site);

@@ -290,6 +290,11 @@ export class Fates {
     return isKept?.(fate) ? undefined : silenceReason;
   }
 
+  /** Whether a failure sets a flag such as `isHealthy = false` or `phase = 'broken'`, or stores its error. */
+  setsFlag(origin: ErrorOrigin): boolean {
+    return this.effectsOf(origin).some(storesState);
+  }
+
   /** Whether a failure sets a flag such as `hasFailed`, or stores its error, and some code tests that. */
   #setsTestedFlag(origin: ErrorOrigin): boolean {
     return this.effectsOf(origin).some(

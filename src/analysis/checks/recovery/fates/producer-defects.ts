@@ -9,8 +9,8 @@ import { isUninitialised } from '../../../domain/sessions.ts';
 import { isWithin } from '../../../domain/sites.ts';
 import type { State } from '../../../domain/state.ts';
 import { behaviourOf } from '../../../engine/entry-points/entry-kinds.ts';
-import type { Exit } from '../../../engine/interpreter.ts';
-import { STOPPED } from '../../../engine/entry-points/second-call.ts';
+import type { Exit, Interpreter } from '../../../engine/interpreter.ts';
+import { keepsOwnClosedProducer, STOPPED } from '../../../engine/entry-points/second-call.ts';
 import { unknownLocalVariants } from '../../../kafka/errors/effects.ts';
 import type { OperationEvent } from '../../../kafka/events.ts';
 import { isRenewal } from '../../../kafka/transitions.ts';
@@ -78,8 +78,15 @@ export function completesRecovery(event: OperationEvent, error: ErrorRecord): bo
  * Whether a path ends so that it needs no other producer. `await producer.disconnect(); throw error;` is a
  * way to stop a consumer or a script. In a route or a job it stops nothing: the next one is run all the same.
  */
-export function isGivingUp({ kind, entry }: Exit, error: ErrorRecord): boolean {
-  const meansToGoOn = has(error, Status.Replaced | Status.Reconnected | Status.Usable);
+export function isGivingUp(
+  interpreter: Interpreter,
+  { kind, entry, state }: Exit,
+  error: ErrorRecord,
+): boolean {
   if (kind !== 'throw') return kind !== 'return'; // the process exits, or a listener ends
-  return !behaviourOf(entry).ignoresThrow && !meansToGoOn;
+  const { ignoresThrow, runsOnce } = behaviourOf(entry);
+  const meansToGoOn =
+    has(error, Status.Replaced | Status.Reconnected | Status.Usable) ||
+    (!runsOnce && keepsOwnClosedProducer(interpreter, state, error));
+  return !ignoresThrow && !meansToGoOn;
 }

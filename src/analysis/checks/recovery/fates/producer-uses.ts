@@ -181,7 +181,7 @@ export class ProducerUses {
     const { state, kind } = exit;
     const [firstError, second] = state.errors;
     if (kind === 'exit') this.#noteRecoveryFromRefusal(state);
-    if (firstError && !second && isGivingUp(exit, firstError)) {
+    if (firstError && !second && isGivingUp(this.interpreter, exit, firstError)) {
       this.#add(state, firstError, 'completes', exit.site);
     }
 

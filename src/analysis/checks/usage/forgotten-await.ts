@@ -1,0 +1,98 @@
+/*
+ * Rule: no-floating-transaction-call
+ *
+ * Reports a statement that calls a function with a whole transaction, and drops its promise. floating.ts
+ * accepts a promise that is also stored, or whose error other code has seen. Neither tells this caller of the
+ * failure: a queue stores the promise only to order its calls.
+ *
+ * Reported, in a route:
+ *   transact(record);
+ * Accepted:
+ *   await transact(record).catch(() => process.exit(1));
+ */
+import { isWithin, type Site } from '../../domain/sites.ts';
+import type { Pending, State } from '../../domain/state.ts';
+import { isRejected } from '../../domain/values.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import type { Interpreter } from '../../engine/interpreter.ts';
+import type { IrModule, Location } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { isModelCode } from '../../project/project.ts';
+import { oncePer } from '../../../support/memoize.ts';
+import { about, certainOrigins, type Check } from '../check.ts';
+
+/** The places of the calls that are statements of their own, without `await` or `void`. */
+const bareCallsIn = oncePer(
+  ({ functions }: IrModule): ReadonlySet<Location> =>
+    new Set(
+      instructionsOf(functions, 'call').flatMap((call) =>
+        call.isDiscarded && !call.isAwaited ? call.at : [],
+      ),
+    ),
+);
+
+/** Whether a promise is that of a statement such as `publish(record);`, which has begun the transaction. */
+function isForgotten({ project, entry }: Interpreter, { site, call }: Pending): boolean {
+  if (isModelCode(site.at) || site === call.site || !call.begin?.chain.includes(site)) return false;
+  // Nothing waits for the top level, and an unhandled rejection of `main();` ends the process.
+  if (entry?.kind === 'module' && site.chain.length === 1) return false;
+  const module = project.moduleOf(site.at.file);
+  return module !== undefined && bareCallsIn(module).has(site.at);
+}
+
+/** Whether a call rejects after one of its operations has failed, with that error or with another. */
+const rejectsAfterFailure = ({ errors }: State, { promise, site }: Pending): boolean =>
+  isRejected(promise) &&
+  errors.some((error) => error.table && certainOrigins(error).some((origin) => isWithin(origin.site, site)));
+
+/** Whether a framework takes the end of the entry point for the end of its work, as with a job or a record. */
+function isAwaitedByFramework({ entry }: Interpreter): boolean {
+  const { repeats, isResultDiscarded } = behaviourOf(entry);
+  return repeats !== undefined && !isResultDiscarded;
+}
+
+export const forgottenAwait: Check = ({ interpreter, report }) => {
+  /** The dropped calls in a framework's handler whose transaction has succeeded, by their sites. */
+  const inHandlers = new Map<Site, Pending>();
+  /** The exits that follow a failed operation, and the calls that send a consumer's offsets. */
+  const exitsAndOffsets = new Set<Site>();
+
+  function reportDropped({ site, call }: Pending): void {
+    report({
+      ...about({ ...call.table, site: call.site }),
+      kind: 'floating',
+      detail: 'dropped',
+      site,
+      offender: call.site,
+      related: call.site,
+    });
+  }
+
+  function noteEnd(state: State): void {
+    for (const pending of state.pending.filter((each) => isForgotten(interpreter, each))) {
+      if (rejectsAfterFailure(state, pending)) {
+        reportDropped(pending);
+      } else if (state.errors.length === 0 && isAwaitedByFramework(interpreter)) {
+        inHandlers.set(pending.site, pending);
+      }
+    }
+  }
+
+  return {
+    operation({ operation, site }) {
+      if (operation === 'sendOffsets') exitsAndOffsets.add(site);
+    },
+    exit({ kind, state, site }) {
+      if (kind !== 'exit') noteEnd(state);
+      else if (state.errors.some(({ table }) => table)) exitsAndOffsets.add(site);
+    },
+    endedIteration: noteEnd,
+    // A function that handles its own failures never rejects. That is enough for a best-effort event. It is
+    // not if the function exits, or commits offsets: the handler has confirmed its input by then.
+    finish() {
+      for (const [site, pending] of inHandlers) {
+        if (exitsAndOffsets.values().some((inner) => isWithin(inner, site))) reportDropped(pending);
+      }
+    },
+  };
+};

@@ -1,0 +1,145 @@
+import { describe, expect, it } from 'vitest';
+import { TestProject, type Files } from '../../../../harness/linted-project.ts';
+import { afterFirstOffer } from '../../../../harness/offered.ts';
+import { CALLERS, CLOSE, onDemand, PUBLISHERS, QUEUES } from '../../../../harness/service-parts.ts';
+import { apart, reportsOn } from '../../../../harness/split-service.ts';
+
+const FLOATING = ['main.js no-floating-transaction-call'];
+const QUEUE = QUEUES['the queue of the recipes'];
+const route = CALLERS['a route'];
+
+const service = (caller: string, queue = QUEUE, publisher = PUBLISHERS.replacing) =>
+  apart({ 'publisher.js': publisher, 'queue.js': queue, 'main.js': caller });
+
+describe.each(Object.entries(QUEUES))('behind %s', (_, queue) => {
+  it.each(Object.entries(CALLERS))('%s must await the publisher', (_, caller) => {
+    expect(reportsOn(service(caller('publish(order);'), queue))).toEqual(FLOATING);
+    expect(reportsOn(service(caller('await publish(order);'), queue))).toEqual([]);
+  });
+});
+
+it("reports a call behind a mutex of the project's own", () => {
+  const files = apart({
+    'gate.js': `export class Gate {
+      #last = Promise.resolve();
+      pass(task) { const result = this.#last.then(task); this.#last = result.catch(() => {}); return result; }
+    }`,
+    'publisher.js': `${PUBLISHERS.replacing}
+      const gate = new Gate();\nexport function publish(order) { return gate.pass(() => transact(order)); }`,
+    'main.js': route('publish(order);'),
+  });
+
+  expect(reportsOn(files)).toEqual(FLOATING);
+});
+
+it.each([
+  ['tells other code of the error', 'notify(error); throw error;'],
+  ['throws another error', "throw Object.assign(new Error('Failed', { cause: error }), { status: 502 });"],
+  ['exits', 'process.exit(1);'],
+])('reports a call of a publisher that %s', (_, ending) => {
+  const publisher = onDemand(`${CLOSE} producer = undefined; ${ending}`);
+
+  expect(reportsOn(service(route('publish(order);'), QUEUE, publisher))).toEqual(FLOATING);
+});
+
+it.each([
+  ['a `.catch()`', 'publish(order).catch((error) => saveForRetry(order, error));', PUBLISHERS.replacing],
+  ['`void`, if the publisher exits', 'void publish(order);', PUBLISHERS.exiting],
+  [
+    'a publisher that keeps the records',
+    'publish(order);',
+    onDemand(`${CLOSE} producer = undefined; await saveForRetry(order, error);`),
+  ],
+])('accepts a call in the background with %s', (_, statement, publisher) => {
+  expect(reportsOn(service(route(statement), QUEUE, publisher))).toEqual([]);
+});
+
+it('accepts a timer that does not await a publisher which exits', () => {
+  const timer = "setInterval(() => { publish({ id: 'beat' }); }, 1000);";
+
+  expect(reportsOn(service(timer, QUEUE, PUBLISHERS.exiting))).toEqual([]);
+});
+
+it("reports a consumer's handler that does not await the transaction with its offsets", () => {
+  const consumer = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+    const kafka = new KafkaJS.Kafka({ 'bootstrap.servers': 'kafka:9092' });
+    const producer = kafka.producer({ 'transactional.id': 'copy' });
+    const consumer = kafka.consumer({ 'group.id': 'copy', 'enable.auto.commit': false });
+    async function copy({ topic, partition, message }) {
+      const tx = await producer.transaction();
+      await tx.send({ topic: 'out', messages: [{ value: message.value }] });
+      const offset = String(BigInt(message.offset) + 1n);
+      await tx.sendOffsets({ consumer, topics: [{ topic, partitions: [{ partition, offset }] }] });
+      await tx.commit();
+    }
+    await producer.connect();
+    await consumer.run({ eachMessage: async (input) => { try { WAIT copy(input); } catch { process.exit(1); } } });`;
+
+  expect(reportsOn({ 'main.js': consumer.replace('WAIT', '') })).toEqual(FLOATING);
+  expect(reportsOn({ 'main.js': consumer.replace('WAIT', 'await') })).toEqual([]);
+});
+
+describe('one missing `await` gives one error', () => {
+  it('in a relay whose publisher relies on its exit', () => {
+    const publisher = PUBLISHERS.selective.replace(
+      /try \{[^]*/,
+      `try { await tx.send({ topic: 'orders', messages: [order] }); await tx.commit(); }
+      catch (error) { await tx.abort().catch(console.error); throw error; } }`,
+    );
+    const relay = `async function main() { while (true) { const order = await take(); WAIT transact(order); await done(order); } }
+      main().catch(() => process.exit(1));`;
+    const reportsWith = (wait: string) =>
+      reportsOn(apart({ 'publisher.js': publisher, 'main.js': relay.replace('WAIT', wait) }));
+
+    expect(reportsWith('')).toEqual(FLOATING);
+    expect(reportsWith('await')).toEqual([]);
+  });
+
+  it('for a promisified begin', () => {
+    const code = `import Kafka from 'node-rdkafka';
+      const producer = new Kafka.Producer({ 'transactional.id': 'orders' });
+      const promised = (start) => new Promise((resolve, reject) => start((error) => (error ? reject(error) : resolve())));
+      export async function publish(value) {
+        try {
+          promised((done) => producer.beginTransaction(done));
+          producer.produce('orders', null, value);
+          await promised((done) => producer.commitTransaction(done));
+        } catch { process.exit(1); }
+      }`;
+
+    expect(reportsOn({ 'main.js': code })).toEqual(FLOATING);
+  });
+});
+
+describe('the report', () => {
+  const PROBLEM =
+    'This drops the promise from `commit()` (publisher.js:10), so the code continues even if it fails.';
+  const reportOn = (files: Files) => new TestProject(files).messages('main.js')[0];
+
+  it('names the commit, and suggests an `await` that skips the response after a failure', () => {
+    const files = service(route('publish(order);'));
+    const report = reportOn(files);
+
+    expect(report?.message).toBe(`${PROBLEM} Await it.`);
+    expect(afterFirstOffer(String(files['main.js']), report)).toBe(
+      service(route('await publish(order);'))['main.js'],
+    );
+  });
+
+  it.each(['isBusy = false;', 'connection.release();'])('has no suggestion that would skip %s', (cleanUp) => {
+    const report = reportOn(service(`let isBusy;\n${route(`publish(order); ${cleanUp}`)}`));
+
+    expect(report).toMatchObject({ messageId: 'dropped' });
+    expect(report?.suggestions).toBeUndefined();
+  });
+
+  it('asks for a `catch` in a server that a rejection would end', () => {
+    const manifest = JSON.stringify({ dependencies: { kafkajs: '^2.2.4', express: '^4.21.0' } });
+    const report = reportOn({ ...service(route('publish(order);')), 'package.json': manifest });
+
+    expect(report?.message).toBe(
+      `${PROBLEM} Await it, and catch its error, which would otherwise end the process.`,
+    );
+    expect(report?.suggestions).toBeUndefined();
+  });
+});
