@@ -23,6 +23,7 @@ import type { ClientCall, Observer, OperationEvent } from './events.ts';
 import { isOutsideSend } from './recognition/outside-sends.ts';
 import { payloadOf } from './records/records.ts';
 import { destinationOf } from './records/topics.ts';
+import { isListed } from './errors/effects.ts';
 import { advanceErrors } from './errors/error-relations.ts';
 import { isAbortDecisive, isRenewal, transition } from './transitions.ts';
 import { resultOf } from './calls/completion.ts';
@@ -90,7 +91,9 @@ export class Operations {
   #isFailureCheckedElsewhere(event: OperationEvent): boolean {
     const { state, operation, invocation, call } = event;
     const { frame } = invocation;
-    const isCleanUp = operation === 'abort' && state.errors.length > 0 && !isAbortDecisive(event);
+    // In `if (!isAbortable(error)) throw error; await tx.abort(); return false;`, the abort is no clean-up.
+    const followsAnyError = state.errors.some(({ origins }) => !origins.every(isListed));
+    const isCleanUp = operation === 'abort' && followsAnyError && !isAbortDecisive(event);
     const cannotReachCaller =
       frame?.codeKind === 'unawaited' ||
       (frame?.codeKind === 'imported' && isCleanUp && !this.interpreter.isMapping);

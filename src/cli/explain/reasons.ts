@@ -72,6 +72,6 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   'no-receipt': () => 'this drops the failure, but no receipt for its records was found after it',
   'no-retries': () => 'this consumer has no retries, so it restarts from the committed offsets',
   'answered-refusal': () =>
-    'the client refuses this abort while the commit is in doubt, and the program then recovers',
+    'the client refuses this abort while the commit is in doubt, and the program may act on that refusal',
   'clean-up-abort': () => 'this abort only cleans up, and the error is handled after it',
 };

@@ -29,6 +29,7 @@ export function rethrowFixes(context: FixContext): Candidate<MessageIds>[] {
   if (detail === 'status') return [];
   if (detail === 'unawaited') return withAwait(context, node);
   if (detail === 'abort') return droppedAbortFixes(context);
+  if (detail === 'bare-abort') return [];
   // The default branch keeps its own statements, so it would both release and destroy a pool's producer.
   const isPooled = context.analysis.allFindings.some(
     (other) => other.detail === 'pooled' && other.error === error,

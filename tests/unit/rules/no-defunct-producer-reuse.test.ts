@@ -132,9 +132,9 @@ export async function publish(batches, failed) {
 `),
       errors: [
         {
-          messageId: 'reused',
+          messageId: 'afterAbort',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 6). The handler on line 7 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+            "With kafkajs, an abort is not enough if `send()` (line 6) times out: the broker can silently drop this producer's next records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 4,
           column: 31,
           endLine: 4,
@@ -161,9 +161,9 @@ export async function publish(messages, deadLetters) {
 `),
       errors: [
         {
-          messageId: 'reused',
+          messageId: 'afterAbort',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 5). After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+            "With kafkajs, an abort is not enough if `send()` (line 5) times out: the broker can silently drop this producer's next records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 8,
           column: 26,
           endLine: 8,
@@ -218,9 +218,9 @@ export async function publish(messages) {
 `),
       errors: [
         {
-          messageId: 'pooled',
+          messageId: 'afterAbort',
           message:
-            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7) has made it unusable. After any error, even from the begin or the abort, do not keep the producer: disconnect it, ignoring errors, and let the next transaction create a new producer.',
+            "With kafkajs, an abort is not enough if `send()` (line 7) times out: the broker can silently drop this producer's next records. After any error, even from the begin or the abort, do not keep the producer: disconnect it, ignoring errors, and let the next transaction create a new producer.",
           line: 12,
           column: 5,
           endLine: 12,
@@ -306,9 +306,9 @@ export async function publish(batches, failed) {
 `),
       errors: [
         {
-          messageId: 'reused',
+          messageId: 'afterAbort',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as PRODUCER_FENCED from `send()` (line 6). The handler on line 7 does not recover. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
+            "With @platformatic/kafka, an abort is not enough if `send()` (line 6) times out: the broker can drop (version 1) or refuse (version 2) this producer's next records. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.",
           line: 4,
           column: 31,
           endLine: 4,
@@ -336,9 +336,9 @@ export async function publish(batches, failed) {
 `),
       errors: [
         {
-          messageId: 'reused',
+          messageId: 'afterAbort',
           message:
-            'This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 6). The handler on line 7 does not recover. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.',
+            "With kafkajs, an abort is not enough if `send()` (line 6) times out: the broker can silently drop this producer's next records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 4,
           column: 31,
           endLine: 4,
@@ -366,9 +366,9 @@ export async function publish(batches, failed) {
 `),
       errors: [
         {
-          messageId: 'reused',
+          messageId: 'afterAbort',
           message:
-            'This reuses a producer left unusable by an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED from `send()` (line 6). The handler on line 7 does not recover. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.',
+            "With @platformatic/kafka, an abort is not enough if `send()` (line 6) fails: the broker can drop (version 1) or refuse (version 2) this producer's next records. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.",
           line: 4,
           column: 31,
           endLine: 4,

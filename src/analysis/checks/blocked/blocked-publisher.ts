@@ -14,7 +14,7 @@
  *   await result;
  */
 import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
-import type { Site } from '../../domain/sites.ts';
+import { entrySiteOf, type Site } from '../../domain/sites.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import type { Exit, Interpreter } from '../../engine/interpreter.ts';
 import { isRedelivering } from '../../kafka/consumers/consumers.ts';
@@ -23,16 +23,13 @@ import { certainOrigins, reportError, type Check } from '../check.ts';
 import { soleError, soleErrorOfAnyKind } from '../queries/sole-error.ts';
 import { BlockingWrites } from './blocking-writes.ts';
 
-/** What follows a failure: another call, another iteration of a loop, or whatever the importers do. */
-type Sequel = 'call' | 'iteration' | 'importers';
+/** What follows a failure: another call or iteration, or whatever the importers or unknown callers do. */
+type Sequel = 'call' | 'iteration' | 'importers' | 'unknown';
 
 function sequelOf({ project }: Interpreter, { entry, kind }: Exit, error: ErrorRecord): Sequel | undefined {
   if (kind !== 'return' && kind !== 'throw') return undefined;
-  if (entry.kind === 'exported') {
-    if (project.hasImporters()) return 'importers';
-    // A function that replaces its producer expects another call.
-    return has(error, Status.Replaced) ? 'call' : undefined;
-  }
+  if (entry.kind === 'exported' && project.hasImporters()) return 'importers';
+  if (behaviourOf(entry).hasUnknownCallers) return 'unknown';
 
   const { repeats } = behaviourOf(entry);
   // If nothing has caught the error of a call that returns, that is an unhandled rejection.
@@ -52,10 +49,13 @@ export const blockedPublisher: Check = (context) => {
    * The `connect()` that each place awaits. With most clients it is no operation, and has no table of errors.
    */
   const connects = new Map<Site, ClientCall>();
+  /** The entry points that replace their producer after some failure, and so expect another call. */
+  const replacingEntries = new Set<Site>();
   let lastConnect: ClientCall | undefined;
 
   function isBlocked(sequel: Sequel, error: ErrorRecord, origin: ErrorOrigin): boolean {
     if (sequel === 'iteration') return !followedByBegin.has(origin.site);
+    if (sequel === 'unknown' && !replacingEntries.has(entrySiteOf(origin.site))) return false;
     // results/notes/excused-reports.ts withdraws the report, unless an importer's second call confirms it.
     return fates.isNextCallBlocked(error, origin) ?? sequel === 'importers';
   }
@@ -83,6 +83,7 @@ export const blockedPublisher: Check = (context) => {
     exit(exit) {
       const error = soleError(exit.state) ?? soleErrorOfAnyKind(exit.state);
       if (!error || error.table?.operation === 'abort' || fates.isStopping(exit.state)) return;
+      if (has(error, Status.Replaced)) replacingEntries.add(entrySiteOf(exit.site));
       sequels.set(error, sequels.get(error) ?? sequelOf(interpreter, exit, error));
     },
     finish() {

@@ -20,15 +20,16 @@
  *   });
  *   await tx.abort();
  */
-import { variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
+import { has, Status, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
 import type { Site } from '../../domain/sites.ts';
 import type { Fact, State } from '../../domain/state.ts';
-import { fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.ts';
+import { constantTextOf, fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.ts';
 import type { VariantTable } from '../../domain/variants.ts';
 import { isHandledForFramework } from '../../engine/servers/error-handlers.ts';
 import type { Entry } from '../../engine/interpreter.ts';
 import type { Block, Location } from '../../ir/instructions.ts';
 import type { ErrorTests } from '../../kafka/errors/error-tests.ts';
+import { ABORTABLE } from '../../name-guesses/errors.ts';
 import type { Observer } from '../../kafka/events.ts';
 import { isCanonicalName, REPEATED_ABORT } from '../../../taxonomy/index.ts';
 import type { CheckContext } from '../check.ts';
@@ -58,6 +59,9 @@ import type { TestRecord } from './test-record.ts';
  */
 const leftCallBeforeCatch = (calls: ReadonlySet<Site>, { site, handler }: ErrorOrigin): boolean =>
   site.chain.some((call) => calls.has(call) && !handler?.chain.includes(call));
+
+const abortErrorOf = ({ errors }: State): ErrorRecord | undefined =>
+  errors.find(({ table }) => table?.operation === 'abort');
 
 function newRecord(question: Question, test: Term, site: Site): TestRecord {
   const owners = ownersOf(test);
@@ -135,6 +139,8 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     beforeRetry: new Set(),
     classifiers: new Set(),
     rethrowing: new Map(),
+    returning: new Set(),
+    withReadTag: new Set(),
   };
   /** The calls around an operation that no `try` encloses. See `leftCallBeforeCatch`. */
   const callsOutsideTry = new Set<Site>();
@@ -196,9 +202,26 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     }
   };
 
+  /** Notes a helper that has returned after it has caught an abort's error, as `if (!aborted.ok)` shows. */
+  const noteReturnedAbortError = (state: State, branch: Site): void => {
+    const abortError = abortErrorOf(state);
+    if (!abortError || !has(abortError, Status.Caught)) return;
+    for (const { handler } of abortError.origins) {
+      const helper = handler?.caller;
+      if (helper?.caller && !branch.chain.includes(helper)) abortHandling.returning.add(handler?.at);
+    }
+  };
+
   return {
-    branched(state, test, { yes, no }) {
+    branched(state, test, { yes, no }, site) {
       noteRethrowingSide(state, test, yes, no);
+      noteReturnedAbortError(state, site);
+    },
+    decided(state, operands) {
+      if (!operands.some((operand) => ABORTABLE.test(constantTextOf(operand) ?? ''))) return;
+      // Once the producer is replaced, a tag can only choose a response.
+      if (state.errors.some((error) => has(error, Status.ClosedOrReplaced))) return;
+      for (const { site } of abortErrorOf(state)?.origins ?? []) abortHandling.withReadTag.add(site);
     },
     operation({ session, operation, state, invocation }) {
       if (session.isEscaped) escapingEntries.add(interpreter.entry);

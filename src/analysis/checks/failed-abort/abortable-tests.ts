@@ -46,6 +46,10 @@ export interface AbortHandling {
   readonly classifiers: Set<Site>;
   /** For each test, the handlers in which it only leads to a rethrow if it is true. */
   readonly rethrowing: Map<Location, Set<Location | undefined>>;
+  /** The handlers that return after an abort's error, with a result such as `{ ok: false, tag }`. */
+  readonly returning: Set<Location | undefined>;
+  /** The aborts after whose failure the program compares something with a tag such as `'abortable'`. */
+  readonly withReadTag: Set<Site>;
 }
 
 /** Only a `mistake` is reported. */
@@ -95,6 +99,13 @@ export function verdictOn(interpreter: Interpreter, test: AbortableTest, handlin
   //   catch (error) { if (error.name === 'TransactionAbortableException' || left === 0) throw error; }
   if (isInSharedHandler && handling.rethrowing.get(test.site.at)?.has(origin.handler?.at)) {
     return { is: 'for-other-errors' };
+  }
+
+  // One helper tags the errors of every operation, and nothing reads the tag of the abort's:
+  //   catch (cause) { return { ok: false, tag: isAbortable(cause) ? 'abortable' : 'fatal', cause }; }
+  const onlyTags = isInSharedHandler && handling.returning.has(origin.handler?.at);
+  if (onlyTags && !handling.withReadTag.has(origin.site)) {
+    return { is: 'in-classifier', isShared: true, mayRepeatAbort: true };
   }
 
   if (!isInHarmlessClassifier(interpreter, test, origin, handling)) return { is: 'mistake', origin };

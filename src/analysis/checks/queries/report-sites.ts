@@ -32,6 +32,13 @@ export function callFrom(handler: Site | undefined, site: Site): Site {
   return chain.find((step) => step.caller === activation) ?? site;
 }
 
+/** The handler's own code that leads to an effect. For `.catch()`, that is the code in its callback. */
+export function writtenIn(handler: Site | undefined, effect: Site): Site {
+  const call = callFrom(handler, effect);
+  const below = effect.chain.slice(effect.chain.indexOf(call));
+  return below.find(({ at }) => !isModelCode(at)) ?? userSite(call);
+}
+
 /**
  * The range of the innermost function around a place, or of the method under a decorator; undefined at the
  * top level.

@@ -16,7 +16,7 @@ import { has, Status, type ErrorRecord, type ErrorOrigin } from '../../domain/er
 import { isWithin, type Site } from '../../domain/sites.ts';
 import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../../kafka/errors/effects.ts';
 import { isOnProducer, relationOf } from '../../kafka/errors/error-relations.ts';
-import { certainOrigins, reportError, type Check } from '../check.ts';
+import { abortAfter, certainOrigins, reportError, type Check } from '../check.ts';
 import { isKeptInCall } from './fates/fate.ts';
 import { Pools } from './pools.ts';
 import type { Value } from '../../domain/values.ts';
@@ -62,6 +62,7 @@ export const defunctReuse: Check = (context) => {
         detail: detail === 'reused' && has(error, Status.Reconnected) ? 'reconnected' : detail,
         site: detail === 'pooled' ? callFrom(origin.handler, site) : reportedSiteOf(error, origin, site),
         offender: site,
+        abort: abortAfter(error),
         // If the reuse is in the handler itself, that handler may still rethrow afterwards.
         swallowedBy:
           origin.handler && isWithin(site, origin.handler) ? undefined : swallowingHandlerOf(error, origin),

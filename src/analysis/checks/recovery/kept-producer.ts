@@ -18,7 +18,7 @@ import { isArgument } from '../../engine/entry-points/invoke.ts';
 import type { Exit } from '../../engine/interpreter.ts';
 import { lastingVariants } from '../../kafka/errors/effects.ts';
 import { isInRunner } from '../../kafka/runner.ts';
-import { certainOrigins, reportError, type Check } from '../check.ts';
+import { abortAfter, certainOrigins, reportError, type Check } from '../check.ts';
 import type { DetailOf } from '../finding-kind.ts';
 import { swallowingHandlerOf, producerKeyOf } from '../queries/report-sites.ts';
 import { isGivenUp } from './fates/fate.ts';
@@ -109,6 +109,7 @@ export const keptProducer: Check = (context) => {
           kind: 'defunct-reuse',
           ...causeOf(suspect),
           site: begin,
+          abort: abortAfter(error),
           // A route that throws has swallowed nothing, even if the framework's error handler then logs.
           swallowedBy: thrown.has(error) ? undefined : swallowingHandlerOf(error, origin),
           onlyLogsAndResponds: context.fates.onlyLogsAndResponds(origin),

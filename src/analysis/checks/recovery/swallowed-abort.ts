@@ -1,9 +1,9 @@
 /*
  * Rule: require-application-recoverable-path
  *
- * Reports a handler that aborts after the errors that need no recovery, and drops the abort's own error. That
- * error is then the only sign of a broken producer. swallowed.ts accepts `abort().catch(log); throw error`,
- * because there the first error can still cause a recovery.
+ * Reports a handler that aborts after the errors that need no recovery, and drops the abort's own error or
+ * lets it skip the recovery. That error is the only sign of a broken producer. swallowed.ts accepts
+ * `abort().catch(log); throw error`, because there the first error can still cause a recovery.
  *
  * Reported, with Confluent's client:
  *   try { await producer.transaction(); await producer.send(record); await producer.commit(); }
@@ -21,18 +21,19 @@
  *   }
  */
 import { SKIPPED_RECOVERY } from '../../../taxonomy/index.ts';
-import { has, Status, STORED, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
+import { sharedContents } from '../../domain/reachability.ts';
 import { isWithin, type Site } from '../../domain/sites.ts';
 import type { State } from '../../domain/state.ts';
-import { Flag, hasFlag } from '../../domain/values.ts';
-import { isSubset, overlap } from '../../domain/variants.ts';
+import { overlap } from '../../domain/variants.ts';
+import { isArgument } from '../../engine/entry-points/invoke.ts';
 import type { Exit } from '../../engine/interpreter.ts';
-import { isPicked, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.ts';
+import { runState } from '../../engine/run-state.ts';
+import { defunctVariants, isListed, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.ts';
 import { certainOrigins, reportError, type Check, type CheckContext } from '../check.ts';
-import { surfacedAtExit } from '../queries/exits.ts';
-import { callFrom } from '../queries/report-sites.ts';
+import { writtenIn } from '../queries/report-sites.ts';
 import { isGuarded, soleError } from '../queries/sole-error.ts';
-import { silenceReasonAt } from '../silence-reason.ts';
+import { AbortReactions } from './abort-reactions.ts';
 import { isGone, isHandled, isKeptAfterCall } from './fates/fate.ts';
 import type { Refusal } from './fates/refused-aborts.ts';
 import { suspectsOf } from './recovery-suspects.ts';
@@ -40,13 +41,19 @@ import { suspectsOf } from './recovery-suspects.ts';
 /** A path from an error to the end of its entry point, or to the next begin. */
 type Path = Omit<Refusal, 'abortError'>;
 
-/** Whether a path only catches the abort's error, and the program can go on to another transaction. */
+interface Suspect extends Refusal {
+  readonly isProducerGone: () => boolean;
+}
+
+/** The aborts after whose failure only unseen code can recover. `no-unrecovered-producer` warns of them. */
+export const abortsLeftToUnseenCode = runState(() => new Set<Site>());
+
+/** Whether the program can go on to another transaction after a failed abort. */
 function goesOn({ interpreter, fates }: CheckContext, abortError: ErrorRecord, exit?: Exit): boolean {
-  if (!isGuarded(abortError) || has(abortError, Status.Surfaced | STORED)) return false;
-  if (!exit) return true;
-  if (surfacedAtExit(interpreter, exit) & abortError.bit) return false; // `return { error: abortError }`
+  if (!exit) return has(abortError, Status.Caught);
   // `write(tx, record)` leaves the rest to the known caller that has begun the transaction.
-  if (interpreter.entry?.isInTransaction || fates.isStopping(exit.state)) return false;
+  if (exit.kind === 'exit' || interpreter.entry?.isInTransaction || fates.isStopping(exit.state))
+    return false;
   return exit.entry.kind === 'exported' || fates.lifetimes.mayRunAgain(exit, abortError);
 }
 
@@ -62,26 +69,32 @@ function escalates({ fates }: CheckContext, { error, origin, exit }: Path, picke
   return fates.isRecoverySeen(error, origin) || fates.emitsEvent(origin);
 }
 
+/**
+ * Whether a failed abort leaves the same flags as an unknown error, after which the next call replaces the
+ * producer: `await abort().then(() => { isBusy = false; }, console.warn);`.
+ */
+function isReplacedAlike({ fates }: CheckContext, { error, origin, exit }: Path, suspect: Path): boolean {
+  if (!exit || !suspect.exit || fates.fateAtExit(exit, error) !== 'kept') return false;
+  if (fates.effectsOf(origin).length > 0 || !fates.isRecoverySeen(error, origin)) return false;
+  return new Set(sharedContents(exit.state)).isSubsetOf(new Set(sharedContents(suspect.exit.state)));
+}
+
+/** Whether a begin is repeated at once on a new producer, so that no call fails because of the old one. */
+const isBegunAnew = ({ error, exit }: Path): boolean => !exit && !error.loop && has(error, Status.Replaced);
+
 export const swallowedAbort: Check = (context) => {
-  const { fates } = context;
+  const { interpreter, fates } = context;
   /** The paths of each operation's unknown errors. */
-  const unknownPaths = new Map<Site, Path[]>();
+  const unknownPaths = new Map<Site | undefined, Path[]>();
   /** Where each handler throws an unknown error. */
   const throws = new Map<Site | undefined, Site>();
-  /** The variants of an abort's error to which its handler reacts on some path. */
-  const heeded = new Map<Site, bigint>();
-  const suspects: (Refusal & { readonly isProducerGone: () => boolean })[] = [];
+  /** The failed aborts on a producer that their entry point does not get as an argument. */
+  const withKnownOwner = new Set<Site['at']>();
+  const reactions = new AbortReactions(interpreter, fates);
+  const suspects: Suspect[] = [];
 
   function unknownOriginsOf(error: ErrorRecord | undefined): ErrorOrigin[] {
     return error?.table ? certainOrigins(error, unknownVariants(error.table)) : [];
-  }
-
-  /** The path that skips a reaction is not a mistake: `if (isStopping) return; process.exit(1);` */
-  function noteReaction({ errors }: State, site: Site): void {
-    for (const { call, handler, mask } of errors.flatMap(({ origins }) => origins)) {
-      if (call?.table.operation !== 'abort' || !handler || !isWithin(site, handler)) continue;
-      heeded.set(handler, mask | (heeded.get(handler) ?? 0n));
-    }
   }
 
   function notePath(state: State, exit?: Exit): void {
@@ -91,67 +104,97 @@ export const swallowedAbort: Check = (context) => {
       unknownPaths.getOrInsert(origin.site, []).push({ error, origin, exit });
     }
 
-    if (abortError?.table?.operation !== 'abort' || !goesOn(context, abortError, exit)) return;
-    for (const origin of certainOrigins(error).filter(isPicked)) {
+    if (abortError?.table?.operation !== 'abort') return;
+    if (error.abort && !isArgument(error.producer)) withKnownOwner.add(error.abort.at);
+    if (!goesOn(context, abortError, exit)) return;
+    for (const origin of certainOrigins(error).filter((each) => !each.call || isListed(each))) {
       const ending = exit && fates.deferEnding(exit, error);
       const isProducerGone = (): boolean => ending !== undefined && isGone(ending().fate);
       suspects.push({ error, origin, abortError, exit, isProducerGone });
     }
   }
 
-  /** The first step that unknown errors take. One in the handler that has made the abort is preferred. */
+  /** What unknown errors do in place of a listed one. For the application's own, those of each operation. */
+  function unknownPathsBeside({ call, site, begin }: ErrorOrigin): Path[] {
+    if (call) return unknownPaths.get(site) ?? [];
+    return [...unknownPaths.values()]
+      .flat()
+      .filter(({ origin }) => origin.begin === begin && origin.site !== begin);
+  }
+
+  /** Whether something closes or replaces the producer, although the abort's handler does not. */
+  function isRecoveredAnyway(suspect: Suspect, others: readonly Path[]): boolean {
+    const { error, origin, abortError } = suspect;
+    if (suspect.isProducerGone() || has(error, Status.ClosedOrReplaced)) return true;
+    // An exported `tryPublish(producer)` is judged with the caller in its file that supplies the producer.
+    if (error.abort && isArgument(error.producer) && withKnownOwner.has(error.abort.at)) return true;
+    if (others.some((other) => isReplacedAlike(context, other, suspect))) return true;
+
+    const afterBegin = unknownPaths.get(origin.begin) ?? [];
+    if (afterBegin.some(isBegunAnew)) return true;
+    // If the begin is in the `try`, the next call fails and then recovers. That does not excuse an abort whose
+    // error is dropped after one of Kafka's abortable errors.
+    const recoversAtBegin =
+      afterBegin.length > 0 && afterBegin.every((path) => escalates(context, path, suspect));
+    const isOwnOrBare = !origin.call || !isGuarded(abortError);
+    return recoversAtBegin && isOwnOrBare && suspect.exit !== undefined;
+  }
+
+  /** The first step with which unknown errors recover. One in the handler that has made the abort is preferred. */
   function stepOf({ origin }: Path, handler: Site | undefined): Site | undefined {
     const all = suspectsOf(context).recoveries.byOperation.get(origin.site)?.bySite.values() ?? [];
     const recoveries = [...all].filter(({ mask }) => overlap(mask, origin.mask));
     const steps = [...recoveries, ...fates.effectsOf(origin)].map(({ site }) => site);
     const inHandler = steps.find((site) => handler && isWithin(site, handler));
-    return inHandler ? callFrom(handler, inHandler) : (throws.get(handler) ?? steps[0]);
+    return inHandler ? writtenIn(handler, inHandler) : (throws.get(handler) ?? steps[0]);
+  }
+
+  function judge(suspect: Suspect): void {
+    const { error, origin: listed, abortError } = suspect;
+    // If an unknown error can keep the producer too, that is the mistake, and other checks report it.
+    const others = unknownPathsBeside(listed);
+    if (!others[0] || !others.every((other) => escalates(context, other, suspect))) return;
+    if (!abortError.table || isRecoveredAnyway(suspect, others)) return;
+
+    const fatal = variantsOfMistake(abortError.table, SKIPPED_RECOVERY) | defunctVariants(abortError.table);
+    const isBare = !isGuarded(abortError);
+    for (const origin of certainOrigins(abortError, fatal)) {
+      const related = stepOf(others[0], origin.raisedIn ?? listed.handler);
+      const site = isBare ? origin.site : origin.handler;
+      if (!site || !related) continue;
+      if (reactions.mayRecoverAfter(suspect, origin)) {
+        if (!isBare) abortsLeftToUnseenCode(interpreter).add(origin.site);
+        continue;
+      }
+      reportError(context, origin, {
+        kind: 'swallowed',
+        detail: isBare ? 'bare-abort' : 'abort',
+        site,
+        related,
+        earlier: listed,
+        unless: () =>
+          (isBare ? undefined : reactions.otherPathOf(origin)) ??
+          fates.silenceReasonOf(error, listed, isKeptAfterCall),
+      });
+    }
   }
 
   return {
+    ...reactions.observer,
     operation({ operation, state }) {
       if (operation === 'begin') notePath(state);
     },
-    replacing: noteReaction,
-    // While the top level runs, its objects are not yet shared, so `health.isOk = false` is no step.
-    retained(state, value, _target, site) {
-      if (value.kind === 'constant' && !hasFlag(value, Flag.Counter)) noteReaction(state, site);
-    },
-    step(state, _taint, kind, site) {
-      noteReaction(state, site);
+    step(state, taint, kind, site) {
+      reactions.observer.step(state, taint, kind, site);
       if (kind !== 'throws') return;
       for (const { handler } of unknownOriginsOf(soleError(state))) throws.set(handler, site);
     },
     exit(exit) {
-      if (exit.kind === 'exit') noteReaction(exit.state, exit.site);
+      reactions.observer.exit(exit);
       if (exit.kind !== 'side') notePath(exit.state, exit);
     },
     finish() {
-      for (const suspect of suspects) {
-        const { error, origin: picked, abortError } = suspect;
-        // If an unknown error can keep the producer too, that is the mistake, and other checks report it.
-        const others = unknownPaths.get(picked.site) ?? [];
-        if (!others[0] || !others.every((other) => escalates(context, other, suspect))) continue;
-        if (suspect.isProducerGone() || fates.refusals.isAnswered(suspect)) continue;
-
-        const fatal = abortError.table ? variantsOfMistake(abortError.table, SKIPPED_RECOVERY) : 0n;
-        for (const origin of certainOrigins(abortError, fatal)) {
-          const related = stepOf(others[0], origin.raisedIn ?? picked.handler);
-          const { handler, mask } = origin;
-          if (!handler || !related) continue;
-          const isHeeded = isSubset(mask, heeded.get(handler) ?? 0n);
-          reportError(context, origin, {
-            kind: 'swallowed',
-            detail: 'abort',
-            site: handler,
-            related,
-            earlier: picked,
-            unless: () =>
-              silenceReasonAt(isHeeded && handler, 'other-path') ??
-              fates.silenceReasonOf(error, picked, isKeptAfterCall),
-          });
-        }
-      }
+      for (const suspect of suspects) judge(suspect);
     },
   };
 };

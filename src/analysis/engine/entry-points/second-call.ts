@@ -93,6 +93,13 @@ export function keepsOwnClosedProducer({ values }: Interpreter, state: State, er
   return isOwn && reachable(values, state, sharedAddresses(state), 'data').has(producer);
 }
 
+function usesProducerOfTopLevel({ project }: Interpreter, outcomes: readonly Outcome[]): boolean {
+  return outcomes
+    .flatMap(({ state }) => state.sessions.flatMap(({ producer }) => creationSiteOf(producer) ?? []))
+    .map(entrySiteOf)
+    .some(({ at }) => at === project.moduleOf(at.file)?.main.at);
+}
+
 interface Start {
   readonly state: State;
   /** The errors that a next call is known to follow, and that can affect it. */
@@ -139,6 +146,8 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
     ({ state }) => state.marks & WROTE_FAILURE_STATE || state.errors.some(isReplaced),
   );
   const isAlwaysClosed = alwaysCloses(outcomes);
+  // A function that closes its producer after a commit too is meant to run once.
+  const isOnDemand = hasUnknownCallers && !isAlwaysClosed && !usesProducerOfTopLevel(interpreter, outcomes);
   const starts = new Map<string, Start>();
   for (const { state, isThrow } of outcomes) {
     // `catch { await producer.close(); controller.abort(); }` has ended a loop. A call that never happens
@@ -146,8 +155,7 @@ function startsAfter(interpreter: Interpreter, entry: Entry, outcomes: readonly 
     if (state.marks & STOPPED_BY_FAILURE && state.errors.some(isClosedInLoop)) continue;
     const isCalledAgain =
       !(state.marks & STOPPED) && (isThrow ? repeats === 'always' : repeats !== undefined);
-    // A function that closes its producer after a commit too is meant to run once.
-    const mayBeCalledAgain = hasUnknownCallers && !isAlwaysClosed && !(state.marks & STOPPED);
+    const mayBeCalledAgain = isOnDemand && !(state.marks & STOPPED);
     const certainErrors = state.errors.filter(
       (error) =>
         (isCalledAgain || (mayBeCalledAgain && keepsOwnClosedProducer(interpreter, state, error))) &&

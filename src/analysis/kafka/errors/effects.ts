@@ -111,6 +111,10 @@ export const unusableVariants = (table: VariantTable): bigint =>
 export const lastingVariants = (table: VariantTable): bigint =>
   ['send', 'sendOffsets', 'commit'].includes(table.operation) ? unusableVariants(table) : 0n;
 
+/** Whether a test has kept the unknown errors of an operation off a path. */
+export const isListed = ({ call, mask }: ErrorOrigin): boolean =>
+  call !== undefined && !overlap(mask, unknownVariants(call.table));
+
 /** Whether a test, such as `if (isAbortable(error))`, has kept the errors that need a recovery off a path. */
 export const isPicked = ({ call, mask }: ErrorOrigin): boolean =>
   call !== undefined && !overlap(mask, lastingVariants(call.table) | unknownVariants(call.table));

@@ -156,6 +156,7 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
   if (detail === 'abort') {
     return [...failure, [report.call, 'the abort fails too'], [site, `this handler ${action}`]];
   }
+  if (detail === 'bare-abort') return [...failure, [site, action]];
   if (detail === 'unawaited') {
     return [
       ...failure.slice(0, 1),
@@ -182,7 +183,21 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
     return [...failure, ...abort, [site, action]];
   }
 
-  return stepsToOffender(report, failure, action);
+  return stepsToOffender(report, withAbort(failure, report), action);
+}
+
+/** Adds the abort of a reused producer. */
+function withAbort(failure: readonly TracePoint[], { abort }: CheckReport): readonly TracePoint[] {
+  if (!abort) return failure;
+  const step: TracePoint = [
+    abort.site,
+    abort.hasSucceeded ? 'the abort succeeds' : 'the abort fails with an error of its own',
+  ];
+  // A step in an outer handler comes after the abort of an inner one.
+  const later = failure.findIndex(
+    ([site], index) => index > 0 && site && !isWithin(abort.site, site) && isBefore(abort.site, site),
+  );
+  return failure.toSpliced(later < 0 ? failure.length : later, 0, step);
 }
 
 /** The steps for a wrong call, such as a second send, with the loop or the call that leads there. */

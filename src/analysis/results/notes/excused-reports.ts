@@ -69,7 +69,9 @@ function isSwallowingExcused(report: CheckReport, context: Context): boolean {
     origin?.followsAbort === true && profileOf(client).behaviour.abortProves.includes('usable');
   const isLeftToCallers =
     returnsStatus ||
-    ((isUsable || detail === 'abort') && !dropsInLoop && !isCalledByFramework(report, context));
+    ((isUsable || detail === 'abort' || detail === 'bare-abort') &&
+      !dropsInLoop &&
+      !isCalledByFramework(report, context));
   if (!isLeftToCallers) return false;
 
   const { exist, isComplete } = context.importers();

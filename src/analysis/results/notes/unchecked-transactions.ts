@@ -102,7 +102,7 @@ function lostTransactionAt(
     return { at: caller, cause: lostInPackage(at.file) };
   }
 
-  // `valid-transaction-call` reports a discarded transaction.
+  // A rule reports a transaction that is discarded or not awaited.
   const linted = files.get(at.file);
   if (!linted || escaped.length > 0 || isDiscarded) return undefined;
   const name = files.get(entry.file)?.name ?? relativePath(entry.file, linted.cwd);

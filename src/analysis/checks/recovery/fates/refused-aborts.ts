@@ -83,11 +83,11 @@ export class RefusedAborts implements Observer {
   }
 
   /** Whether only the refusal leads to an unknown call, a flag or a result: `tx.abort().catch(onFatal)`. */
-  #hasOwnEffect(refusal: Refusal): boolean {
+  #hasOwnEffect(refusal: Refusal, harmless: ReadonlySet<Site>): boolean {
     const { abortError } = refusal;
     return abortError.origins.every((origin) =>
       reactionsTo(this.interpreter, origin).some((effect) => {
-        if (isUnusedEffect(this.interpreter, effect.site)) return false;
+        if (harmless.has(effect.site) || isUnusedEffect(this.interpreter, effect.site)) return false;
         const isShared = this.isAlsoAfterSuccess(refusal, effect);
         if (isShared !== undefined) return !isShared;
         return isGuarded(abortError) && origin.handler !== undefined && isWithin(effect.site, origin.handler);
@@ -103,14 +103,18 @@ export class RefusedAborts implements Observer {
     return (errorsIn(this.interpreter, exit.state, [exit.value], 'all') & abortError.bit) !== 0;
   }
 
-  /** Whether a path exits, gives the producer up, or tells other code of the refusal. */
-  isAnswered(refusal: Refusal): boolean {
+  /**
+   * Whether a path exits, gives the producer up, or tells other code of the refusal.
+   *
+   * @param harmless - The effects that do not count, such as alerts.
+   */
+  isAnswered(refusal: Refusal, harmless: ReadonlySet<Site> = new Set()): boolean {
     const { error, origin, abortError, exit } = refusal;
     return (
       exit?.kind === 'exit' ||
       (exit?.kind === 'throw' && exit.entry.kind === 'module') ||
       has(error, Status.ClosedOrReplaced) ||
-      this.#hasOwnEffect(refusal) ||
+      this.#hasOwnEffect(refusal, harmless) ||
       this.#isActedOn(refusal) ||
       // A path behind an undecided test may be infeasible: `if (isStopping) return; process.exit(1);`
       abortError.origins.every(({ doubt }) => doubt && !isUnusedEffect(this.interpreter, doubt.site)) ||

@@ -141,7 +141,7 @@ for (;;) await publish(await nextRecord());`;
     expect(lint(code, 'program.js').map(({ message }) => message)).toEqual([
       `This handler drops the error of \`${abort.replace('producer.', '')}\` (line 8), which leaves the producer unusable. ` +
         'The error that led to the abort gets no recovery, so the producer is kept. ' +
-        "Treat the abort's error like an unknown error: take the same steps with it, starting on line 9.",
+        "If the abort fails, run only the producer's recovery that an unknown error gets, which starts on line 9.",
     ]);
   });
 

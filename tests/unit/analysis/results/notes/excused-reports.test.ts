@@ -1,6 +1,8 @@
 /* A function exits after Kafka's errors, and lets its own error propagate with the transaction open. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { TestProject } from '../../../../harness/linted-project.ts';
+import { CALLERS, PUBLISHERS, script } from '../../../../harness/service-parts.ts';
+import { apart, reportsOn } from '../../../../harness/split-service.ts';
 
 const PUBLISHER = `import { Kafka } from 'kafkajs';
 const kafka = new Kafka({ brokers: ['kafka:9092'] });
@@ -33,4 +35,22 @@ it('reports the open transaction if a route answers, and the server goes on', ()
     });`;
 
   expect(rulesWith(route)).toEqual(['require-transaction-end']);
+});
+
+describe('a publisher that aborts after the errors that it lists, and throws the others', () => {
+  const reportsWith = (caller: string): string[] =>
+    reportsOn(apart({ 'publisher.js': PUBLISHERS.selective, 'main.js': caller }));
+
+  it.each([
+    script('try { await transact(order); } finally { await close(); }'),
+    script('await transact(order);', '.catch(() => process.exit(1))'),
+  ])('leaves no transaction open if its caller closes the producer or exits: %s', (caller) => {
+    expect(reportsWith(caller)).toEqual([]);
+  });
+
+  it('leaves it open if its caller goes on', () => {
+    expect(reportsWith(CALLERS['a job']('await transact(order);'))).toContain(
+      'publisher.js require-transaction-end',
+    );
+  });
 });

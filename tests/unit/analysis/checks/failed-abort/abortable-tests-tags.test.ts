@@ -1,0 +1,33 @@
+/* One helper turns the error of each operation into a result with a tag. */
+import { expect, it } from 'vitest';
+import { rulesIn } from '../../../../harness/lint.ts';
+
+const RULE = 'no-abortable-handling-around-abort';
+
+const program = (afterAbort: string): string => `
+import { KafkaProducer, TransactionAbortableException } from '@example/kafka';
+const producer = new KafkaProducer({ 'transactional.id': 't' });
+await producer.initTransactions();
+async function settle(step) {
+  try { await step(); return { ok: true }; } catch (cause) {
+    return { ok: false, kind: cause instanceof TransactionAbortableException ? 'abortable' : 'fatal', cause };
+  }
+}
+export async function publish(record) {
+  const done = await settle(async () => { await producer.beginTransaction(); await producer.send(record); await producer.commitTransaction(); });
+  if (done.ok) return true;
+  if (done.kind !== 'abortable') process.exit(1);
+  const aborted = await settle(() => producer.abortTransaction());
+  ${afterAbort}
+  return false;
+}`;
+
+it("accepts it if nothing reads the tag of the abort's error", () => {
+  expect(rulesIn(program('if (!aborted.ok) process.exit(1);'))).toEqual([]);
+});
+
+it('reports it if that tag chooses what follows', () => {
+  expect(rulesIn(program("if (!aborted.ok && aborted.kind !== 'abortable') process.exit(1);"))).toEqual([
+    RULE,
+  ]);
+});
