@@ -21,7 +21,7 @@
  *   await tx.abort();
  */
 import { has, Status, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
-import type { Site } from '../../domain/sites.ts';
+import { isWithin, type Site } from '../../domain/sites.ts';
 import type { Fact, State } from '../../domain/state.ts';
 import { constantTextOf, fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.ts';
 import type { VariantTable } from '../../domain/variants.ts';
@@ -202,20 +202,16 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     }
   };
 
-  /** Notes a helper that has returned after it has caught an abort's error, as `if (!aborted.ok)` shows. */
-  const noteReturnedAbortError = (state: State, branch: Site): void => {
-    const abortError = abortErrorOf(state);
-    if (!abortError || !has(abortError, Status.Caught)) return;
-    for (const { handler } of abortError.origins) {
-      const helper = handler?.caller;
-      if (helper?.caller && !branch.chain.includes(helper)) abortHandling.returning.add(handler?.at);
-    }
-  };
-
   return {
-    branched(state, test, { yes, no }, site) {
+    branched(state, test, { yes, no }) {
       noteRethrowingSide(state, test, yes, no);
-      noteReturnedAbortError(state, site);
+    },
+    exit({ state, site }) {
+      const abortError = abortErrorOf(state);
+      if (!abortError || !has(abortError, Status.Caught)) return;
+      for (const { handler } of abortError.origins) {
+        if (handler && !isWithin(site, handler)) abortHandling.returning.add(handler.at);
+      }
     },
     decided(state, operands) {
       if (!operands.some((operand) => ABORTABLE.test(constantTextOf(operand) ?? ''))) return;

@@ -26,6 +26,7 @@ import { sharedContents } from '../../domain/reachability.ts';
 import { isWithin, type Site } from '../../domain/sites.ts';
 import type { State } from '../../domain/state.ts';
 import { overlap } from '../../domain/variants.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import { isArgument } from '../../engine/entry-points/invoke.ts';
 import type { Exit } from '../../engine/interpreter.ts';
 import { runState } from '../../engine/run-state.ts';
@@ -54,6 +55,9 @@ function goesOn({ interpreter, fates }: CheckContext, abortError: ErrorRecord, e
   // `write(tx, record)` leaves the rest to the known caller that has begun the transaction.
   if (exit.kind === 'exit' || interpreter.entry?.isInTransaction || fates.isStopping(exit.state))
     return false;
+  // An error that a consumer's handler throws stops that consumer, unless the client retries it.
+  const { repeats, ignoresThrow } = behaviourOf(exit.entry);
+  if (exit.kind === 'throw' && !isGuarded(abortError) && repeats && !ignoresThrow) return false;
   return exit.entry.kind === 'exported' || fates.lifetimes.mayRunAgain(exit, abortError);
 }
 

@@ -134,6 +134,22 @@ itTellsApart(RULE, [
   ),
 ]);
 
+it("accepts a bare abort in a consumer's handler, whose error stops the consumer", () => {
+  const code = `${KAFKAJS}
+    const producer = make();
+    await kafka.consumer({ groupId: 'g' }).run({ eachBatch: async ({ batch, heartbeat }) => {
+      const tx = await producer.transaction();
+      try { await tx.send({ topic: 'out', messages: batch.messages }); await heartbeat(); await tx.commit(); }
+      catch (error) {
+        if (error.type !== 'REBALANCE_IN_PROGRESS') process.exit(1);
+        if (tx.isActive()) await tx.abort();
+        throw error;
+      }
+    } });`;
+
+  expect(strictRulesIn(code)).not.toContain(RULE);
+});
+
 it('only warns if unknown code gets the error', () => {
   const code = job('await producer.abortTransaction().catch((abortError) => tracker.submit(abortError));');
 
