@@ -21,7 +21,7 @@
  *   await tx.abort();
  */
 import { has, Status, variantsOf, type ErrorRecord, type ErrorOrigin } from '../../domain/errors.ts';
-import { isWithin, type Site } from '../../domain/sites.ts';
+import type { Site } from '../../domain/sites.ts';
 import type { Fact, State } from '../../domain/state.ts';
 import { constantTextOf, fieldNameOf, ownersOf, type Term, type Value } from '../../domain/values.ts';
 import type { VariantTable } from '../../domain/variants.ts';
@@ -59,9 +59,6 @@ import type { TestRecord } from './test-record.ts';
  */
 const leftCallBeforeCatch = (calls: ReadonlySet<Site>, { site, handler }: ErrorOrigin): boolean =>
   site.chain.some((call) => calls.has(call) && !handler?.chain.includes(call));
-
-const abortErrorOf = ({ errors }: State): ErrorRecord | undefined =>
-  errors.find(({ table }) => table?.operation === 'abort');
 
 function newRecord(question: Question, test: Term, site: Site): TestRecord {
   const owners = ownersOf(test);
@@ -139,7 +136,6 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     beforeRetry: new Set(),
     classifiers: new Set(),
     rethrowing: new Map(),
-    returning: new Set(),
     withReadTag: new Set(),
   };
   /** The calls around an operation that no `try` encloses. See `leftCallBeforeCatch`. */
@@ -206,18 +202,12 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     branched(state, test, { yes, no }) {
       noteRethrowingSide(state, test, yes, no);
     },
-    exit({ state, site }) {
-      const abortError = abortErrorOf(state);
-      if (!abortError || !has(abortError, Status.Caught)) return;
-      for (const { handler } of abortError.origins) {
-        if (handler && !isWithin(site, handler)) abortHandling.returning.add(handler.at);
-      }
-    },
     decided(state, operands) {
       if (!operands.some((operand) => ABORTABLE.test(constantTextOf(operand) ?? ''))) return;
       // Once the producer is replaced, a tag can only choose a response.
       if (state.errors.some((error) => has(error, Status.ClosedOrReplaced))) return;
-      for (const { site } of abortErrorOf(state)?.origins ?? []) abortHandling.withReadTag.add(site);
+      const abortError = state.errors.find(({ table }) => table?.operation === 'abort');
+      for (const { site } of abortError?.origins ?? []) abortHandling.withReadTag.add(site);
     },
     operation({ session, operation, state, invocation }) {
       if (session.isEscaped) escapingEntries.add(interpreter.entry);

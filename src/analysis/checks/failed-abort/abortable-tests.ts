@@ -14,7 +14,7 @@
  *   await tx.abort();
  */
 import type { ErrorOrigin } from '../../domain/errors.ts';
-import type { Site } from '../../domain/sites.ts';
+import { encloses, type Site } from '../../domain/sites.ts';
 import type { Interpreter } from '../../engine/interpreter.ts';
 import type { Location } from '../../ir/instructions.ts';
 import { reportError, type CheckContext } from '../check.ts';
@@ -46,8 +46,6 @@ export interface AbortHandling {
   readonly classifiers: Set<Site>;
   /** For each test, the handlers in which it only leads to a rethrow if it is true. */
   readonly rethrowing: Map<Location, Set<Location | undefined>>;
-  /** The handlers that return after an abort's error, with a result such as `{ ok: false, tag }`. */
-  readonly returning: Set<Location | undefined>;
   /** The aborts after whose failure the program compares something with a tag such as `'abortable'`. */
   readonly withReadTag: Set<Site>;
 }
@@ -88,6 +86,13 @@ function isInHarmlessClassifier(
   return isShared && !hasSecondAbort(interpreter, origin, test.site);
 }
 
+/** Whether the function of a handler turns every error into a result. */
+function alwaysReturns({ project }: Interpreter, handler: Site | undefined): boolean {
+  const fn =
+    handler && project.moduleOf(handler.at.file)?.functions.findLast(({ at }) => encloses(at, handler.at));
+  return fn?.blocks.every(({ terminator }) => terminator.op !== 'throw') === true;
+}
+
 export function verdictOn(interpreter: Interpreter, test: AbortableTest, handling: AbortHandling): Verdict {
   const origin = test.origins.get('abort');
   // In `try { await (isAborting ? tx.abort() : tx.commit()); } catch …`, the test may be for the commit.
@@ -103,7 +108,7 @@ export function verdictOn(interpreter: Interpreter, test: AbortableTest, handlin
 
   // One helper tags the errors of every operation, and nothing reads the tag of the abort's:
   //   catch (cause) { return { ok: false, tag: isAbortable(cause) ? 'abortable' : 'fatal', cause }; }
-  const onlyTags = isInSharedHandler && handling.returning.has(origin.handler?.at);
+  const onlyTags = isInSharedHandler && alwaysReturns(interpreter, origin.handler);
   if (onlyTags && !handling.withReadTag.has(origin.site)) {
     return { is: 'in-classifier', isShared: true, mayRepeatAbort: true };
   }
