@@ -36,7 +36,7 @@ it.each([
   ['MESSAGE_TOO_LARGE', 'fails'],
 ])('says what kafkajs loses after %s', (type, failure) => {
   expect(messageTextsFrom(RULE, withKafkajs(type))).toEqual([
-    `With kafkajs, an abort is not enough if \`send()\` (line 5) ${failure}: the broker can silently drop this producer's next records. ${HELP.replace('CLOSE', 'disconnect')}`,
+    `With kafkajs, an abort is not enough if \`send()\` (line 5) ${failure}: the broker can silently drop this producer's next records as duplicates. ${HELP.replace('CLOSE', 'disconnect')}`,
   ]);
 });
 
@@ -46,7 +46,7 @@ it('says what each version of Platformatic loses', () => {
   const code = route(setUp, 'beginTransaction', "error.findBy?.('apiId', 'NOT_ENOUGH_REPLICAS')");
 
   expect(messageTextsFrom(RULE, code)).toEqual([
-    `With @platformatic/kafka, an abort is not enough if \`send()\` (line 5) fails: the broker can drop (version 1) or refuse (version 2) this producer's next records. Try a timed-out commit 3 times, then throw. ${HELP.replace('After any', 'On any').replace('CLOSE', 'close')}`,
+    `With @platformatic/kafka, an abort is not enough if \`send()\` (line 5) fails: the broker can drop (client 1.x) or refuse (client 2.x) this producer's next records. Try a timed-out commit 3 times, then throw. ${HELP.replace('After any', 'On any').replace('CLOSE', 'close')}`,
   ]);
 });
 

@@ -134,7 +134,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'afterAbort',
           message:
-            "With kafkajs, an abort is not enough if `send()` (line 6) times out: the broker can silently drop this producer's next records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "With kafkajs, an abort is not enough if `send()` (line 6) times out: the broker can silently drop this producer's next records as duplicates. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 4,
           column: 31,
           endLine: 4,
@@ -163,7 +163,7 @@ export async function publish(messages, deadLetters) {
         {
           messageId: 'afterAbort',
           message:
-            "With kafkajs, an abort is not enough if `send()` (line 5) times out: the broker can silently drop this producer's next records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "With kafkajs, an abort is not enough if `send()` (line 5) times out: the broker can silently drop this producer's next records as duplicates. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 8,
           column: 26,
           endLine: 8,
@@ -220,7 +220,7 @@ export async function publish(messages) {
         {
           messageId: 'afterAbort',
           message:
-            "With kafkajs, an abort is not enough if `send()` (line 7) times out: the broker can silently drop this producer's next records. After any error, even from the begin or the abort, do not keep the producer: disconnect it, ignoring errors, and let the next transaction create a new producer.",
+            "With kafkajs, an abort is not enough if `send()` (line 7) times out: the broker can silently drop this producer's next records as duplicates. After any error, even from the begin or the abort, do not keep the producer: disconnect it, ignoring errors, and let the next transaction create a new producer.",
           line: 12,
           column: 5,
           endLine: 12,
@@ -308,7 +308,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'afterAbort',
           message:
-            "With @platformatic/kafka, an abort is not enough if `send()` (line 6) times out: the broker can drop (version 1) or refuse (version 2) this producer's next records. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.",
+            "With @platformatic/kafka, an abort is not enough if `send()` (line 6) times out: the broker can drop (client 1.x) or refuse (client 2.x) this producer's next records. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.",
           line: 4,
           column: 31,
           endLine: 4,
@@ -338,7 +338,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'afterAbort',
           message:
-            "With kafkajs, an abort is not enough if `send()` (line 6) times out: the broker can silently drop this producer's next records. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
+            "With kafkajs, an abort is not enough if `send()` (line 6) times out: the broker can silently drop this producer's next records as duplicates. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts.",
           line: 4,
           column: 31,
           endLine: 4,
@@ -368,7 +368,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'afterAbort',
           message:
-            "With @platformatic/kafka, an abort is not enough if `send()` (line 6) fails: the broker can drop (version 1) or refuse (version 2) this producer's next records. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.",
+            "With @platformatic/kafka, an abort is not enough if `send()` (line 6) fails: the broker can drop (client 1.x) or refuse (client 2.x) this producer's next records. After any error, even from the begin or the abort, replace the producer: close it, ignoring errors, and create a new one when the next transaction starts.",
           line: 4,
           column: 31,
           endLine: 4,
