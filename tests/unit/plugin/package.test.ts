@@ -66,6 +66,33 @@ describe('the built package', () => {
     expect(execFileSync(process.execPath, ['--print', script], { encoding: 'utf8' })).toContain('true');
   });
 
+  it('supplies methods of Map and WeakMap that behave like the standard ones, also in a subclass', () => {
+    const script = `
+      function results(Base) {
+        class Overriding extends Base {
+          get() { throw new Error('get'); }
+          has() { throw new Error('has'); }
+          set() { throw new Error('set'); }
+        }
+        const [map, first, second] = [new Overriding(), {}, {}];
+        return [
+          map.getOrInsert(first, undefined),
+          map.getOrInsert(first, 1),
+          map.getOrInsertComputed(second, (key) => map.getOrInsert(key, 2) + 1),
+          map.getOrInsertComputed(second, () => 4),
+        ];
+      }
+      const standard = [Map, WeakMap].map(results);
+      for (const { prototype } of [Map, WeakMap]) {
+        delete prototype.getOrInsert;
+        delete prototype.getOrInsertComputed;
+      }
+      require('${name}');
+      util.isDeepStrictEqual([Map, WeakMap].map(results), standard)`;
+
+    expect(execFileSync(process.execPath, ['--print', script], { encoding: 'utf8' })).toContain('true');
+  });
+
   it('gives the members of the plugin to a namespace import', () => {
     const script = `import('${name}').then(({ default: plugin, ...members }) => {
       console.log(Object.entries(plugin).every(([key, value]) => members[key] === value));
