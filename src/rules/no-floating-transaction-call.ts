@@ -35,7 +35,7 @@ function howToWait({ node, offender, remote, isAtStream }: Finding): string {
   if (node === offender || remote) return 'Await it';
   if (isAtStream) return 'Use a `for await` loop instead, and await each call';
   if (ITERATION.test(calledMethod(node)?.name ?? '')) {
-    return 'Use a `for...of` loop instead (`for await` for a stream), and await each call';
+    return 'Use a `for...of` loop instead (over `.values()` for a `Map`, `for await` for a stream), and await each call';
   }
   return isFunction(node) || isAwaited(node) ? 'Move the call out of the callback, and await it' : 'Await it';
 }

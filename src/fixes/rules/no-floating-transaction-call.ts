@@ -14,6 +14,7 @@ import type { Candidate, FixContext } from '../candidate.ts';
 import { guarded, mayLogAbortError } from '../editing/abort-guard.ts';
 import { inserted, replaced, type Change } from '../editing/change.ts';
 import { inTurn } from '../editing/in-turn.ts';
+import { isKnownArrayOrSet } from '../preconditions/iteration.ts';
 import { skipsCleanup, skipsRelease } from '../preconditions/skipped-work.ts';
 
 type MessageIds = 'await' | 'loop' | 'makeAsync';
@@ -86,13 +87,14 @@ function awaiting(
   const wait = needsParentheses
     ? [inserted(start, 'await ('), inserted(whole.range[1], ')')]
     : [isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ')];
-  const name = calledMethod(call)?.name;
+  const { name, receiver } = calledMethod(call) ?? {};
   // A call with `.then()` or `.catch()` gets no further guard.
   if (nextInChain(call)) return { change: wait, messageId: 'await' };
   // A stream's `forEach` gives a promise, and `for...of` cannot read a stream.
   if (context.finding.isAtStream || (name !== 'map' && name !== 'forEach')) {
     return { change: [...wait, ...guardFor(context, call)], messageId: 'await' };
   }
+  if (!receiver || !isKnownArrayOrSet(sourceCode, receiver)) return undefined;
   const change = inTurn(sourceCode, call, isVoid ? place.parent : place);
   return change && { change, messageId: 'loop', data: { name } };
 }

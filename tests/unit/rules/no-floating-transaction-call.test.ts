@@ -276,7 +276,7 @@ export async function publish(messages) {
     {
       name: 'drops the promises of an async forEach',
       code: kafkajs(`
-export async function publish(batches) {
+export async function publish(batches: Message[][]) {
   const transaction = await producer.transaction();
   batches.forEach(async (messages) => {
     await transaction.send({ topic: 'orders', messages });
@@ -288,7 +288,7 @@ export async function publish(batches) {
         {
           messageId: 'beforeEnd',
           message:
-            'The promise from `send()` (line 5) can still be pending at the commit on line 7, so a failure is noticed too late. Use a `for...of` loop instead (`for await` for a stream), and await each call before committing.',
+            'The promise from `send()` (line 5) can still be pending at the commit on line 7, so a failure is noticed too late. Use a `for...of` loop instead (over `.values()` for a `Map`, `for await` for a stream), and await each call before committing.',
           line: 4,
           column: 3,
           endLine: 6,
@@ -299,7 +299,7 @@ export async function publish(batches) {
               messageId: 'loop',
               desc: 'Replace `forEach` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
               output: kafkajs(`
-export async function publish(batches) {
+export async function publish(batches: Message[][]) {
   const transaction = await producer.transaction();
   for (const messages of batches) {
     await transaction.send({ topic: 'orders', messages });
@@ -315,7 +315,7 @@ export async function publish(batches) {
     {
       name: 'maps to promises that nobody awaits',
       code: platformatic(`
-export async function publish(batches) {
+export async function publish(batches: Message[][]) {
   const transaction = await producer.beginTransaction();
   batches.map((messages) => transaction.send({ messages }));
   await transaction.commit();
@@ -325,7 +325,7 @@ export async function publish(batches) {
         {
           messageId: 'beforeEnd',
           message:
-            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Use a `for...of` loop instead (`for await` for a stream), and await each call before committing.',
+            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Use a `for...of` loop instead (over `.values()` for a `Map`, `for await` for a stream), and await each call before committing.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -335,7 +335,7 @@ export async function publish(batches) {
               messageId: 'loop',
               desc: 'Replace `map` with a `for...of` loop. If other code changes the list while the loop waits, records can be lost or duplicated.',
               output: platformatic(`
-export async function publish(batches) {
+export async function publish(batches: Message[][]) {
   const transaction = await producer.beginTransaction();
   for (const messages of batches) {
     await transaction.send({ messages });
@@ -466,7 +466,7 @@ export function open() {
 
 const CALLBACK = "async (value) => { await tx.send({ topic: 't', messages: [{ value }] }); }";
 const LOOP =
-  'Use a `for...of` loop instead (`for await` for a stream), and await each call before committing.';
+  'Use a `for...of` loop instead (over `.values()` for a `Map`, `for await` for a stream), and await each call before committing.';
 
 it.each([
   [`await values.map(${CALLBACK});`, LOOP],

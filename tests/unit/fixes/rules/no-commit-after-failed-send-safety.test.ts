@@ -28,8 +28,8 @@ describe('passing on the error of a send', () => {
   });
 
   itFixesOnly('no-floating-transaction-call', program, {
-    suggested: [[`m.map((r) => tx.send(r));`]],
-    unsafe: [[`m?.map(async (r) => tx.send(r));`]],
+    suggested: [[`[...m].map((r) => tx.send(r));`]],
+    unsafe: [[`[...m]?.map(async (r) => tx.send(r));`]],
   });
 });
 

@@ -20,7 +20,7 @@ describe('waiting for a promise that was dropped', () => {
   itFixesOnly('no-floating-transaction-call', (work) => `${KAFKAJS}\n${inSupervisedTransaction(work)}`, {
     suggested: [
       ['tx.send({ topic: "t", messages: [...m] }); console.info(m);'],
-      ['m.map(async (record) => { await tx.send(await o.enriched(record)); });'],
+      ['[...m].map(async (record) => { await tx.send(await o.enriched(record)); });'],
     ],
     unsafe: [
       // What others have put there meanwhile would be lost.

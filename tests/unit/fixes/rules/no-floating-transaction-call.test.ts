@@ -93,7 +93,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
     {
       name: 'awaits all that a map makes, in turn',
       diff: kafkajs(`
- export async function publish(messages) {
+ export async function publish(messages: Message[]) {
    const transaction = await producer.transaction();
    try {
 -    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
@@ -122,7 +122,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
     {
       name: 'turns a map into a loop, even where sends may overlap',
       diff: confluent(`
- export async function publish(messages) {
+ export async function publish(messages: Message[]) {
    const transaction = await producer.transaction();
    try {
 -    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
@@ -148,15 +148,40 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
         },
       ],
     },
-    ...['parser.parseFile(file)', 'await parser.openFile(file)'].map((rows) => ({
-      name: `reads ${rows}, which may be a stream, with \`for await\``,
+    ...[
+      'const rows = parser.parseFile(file)',
+      'const rows = await parser.openFile(file)',
+      'const rows = new Map(parser.entries)',
+      'const rows: Map<string, string> = parser.rows',
+      'const rows = parser.rows',
+      'const { rows } = parser',
+    ].map((declaration) => ({
+      name: `offers no loop after \`${declaration}\`, which may be a Map or a stream`,
+      code: kafkajs(`
+export async function publish(parser, file) {
+  ${declaration};
+  const transaction = await producer.transaction();
+  rows.forEach(async (value) => {
+    await transaction.send({ topic: 'orders', messages: [{ value }] });
+  });
+  await transaction.commit();
+}
+`),
+      errors: [{ messageId: 'beforeEnd' }],
+    })),
+    ...[
+      'const rows = new Set(parser.rows)',
+      'const rows: ReadonlySet<string> = parser.rows',
+      'const rows = [...parser.rows].filter(Boolean)',
+    ].map((declaration) => ({
+      name: `offers a loop after \`${declaration}\``,
       diff: kafkajs(`
- export async function publish(parser, file) {
-   const rows = ${rows};
+ export async function publish(parser) {
+   ${declaration};
    const transaction = await producer.transaction();
    try {
 -    rows.forEach(async (value) => {
-+    for await (const value of rows) {
++    for (const value of rows) {
        await transaction.send({ topic: 'orders', messages: [{ value }] });
 -    });
 +    }
@@ -182,7 +207,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
     {
       name: 'offers to go through the items one by one',
       diff: kafkajs(`
- export async function publish(messages) {
+ export async function publish(messages: Message[]) {
    const transaction = await producer.transaction();
    try {
 -    messages.forEach(async ({ key, value }) => {
@@ -212,7 +237,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
     {
       name: "offers nothing where an item's function returns early",
       code: kafkajs(`
-export async function publish(messages) {
+export async function publish(messages: Message[]) {
   const transaction = await producer.transaction();
   try {
     messages.forEach(async (message) => {
