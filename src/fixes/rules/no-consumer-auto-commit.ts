@@ -13,7 +13,7 @@ function settingOf({ client, detail }: Finding): readonly [key: string, block?: 
   const { optionKeys = [], keys = [] } = profileOf(client).consumer?.autoCommit ?? {};
   // Each entry is a path, such as `['kafkaJS', 'autoCommit']`. The last has the lowest precedence.
   const [key = NATIVE_KEY, block] = [...optionKeys, ...keys].at(-1)?.toReversed() ?? [];
-  // `native`: the program has set librdkafka's `enable.auto.commit`, which overrides `kafkaJS.autoCommit`.
+  // `native`: the settings have no `kafkaJS` block, or have `enable.auto.commit`, which overrides the block.
   return detail === 'native' ? [NATIVE_KEY] : [key, block];
 }
 

@@ -114,6 +114,26 @@ new RuleTester().run('no-consumer-auto-commit', noConsumerAutoCommit, {
       withConfluent("kafkaJS: { groupId: 'payments', autoCommit: false }"),
     ),
     reported(
+      'Confluent: the default, without a kafkaJS block',
+      ADVICE.native,
+      2,
+      withConfluent("'group.id': 'payments'"),
+      withConfluent("'group.id': 'payments', 'enable.auto.commit': false"),
+    ),
+    reported(
+      "Confluent: the default, with only the client's kafkaJS block",
+      ADVICE.native,
+      2,
+      withConfluent("'group.id': 'payments'").replace(
+        'Kafka({}).consumer',
+        'Kafka({ kafkaJS: {} }).consumer',
+      ),
+      withConfluent("'group.id': 'payments', 'enable.auto.commit': false").replace(
+        'Kafka({}).consumer',
+        'Kafka({ kafkaJS: {} }).consumer',
+      ),
+    ),
+    reported(
       'Confluent: on by the native key, which overrides the other',
       ADVICE.native,
       2,
@@ -165,16 +185,22 @@ await new Kafka({}).consumer({ groupId: 'payments' }).run({ eachMessage: charge 
   expect(project.lint('charge.js')).not.toContain('no-consumer-auto-commit');
 });
 
-it('reports where the offsets are sent when the consumer is created in another file', () => {
-  const project = new TestProject({
-    'kafka.js': `${confluent('')}
-export const consumer = new KafkaJS.Kafka({}).consumer({ kafkaJS: { groupId: 'payments' } });
+it.each([
+  ["kafkaJS: { groupId: 'payments' }", ADVICE.confluent],
+  ["'group.id': 'payments'", ADVICE.native],
+])(
+  'reports where the offsets are sent when another file creates the consumer with %s',
+  (settings, advice) => {
+    const project = new TestProject({
+      'kafka.js': `${confluent('')}
+export const consumer = new KafkaJS.Kafka({}).consumer({ ${settings} });
 export { producer };`,
-    'charge.js': `import { consumer, producer } from './kafka.js';
+      'charge.js': `import { consumer, producer } from './kafka.js';
 export ${CHARGE.replace("consumerGroupId: 'payments'", 'consumer')}`,
-  });
+    });
 
-  expect(project.messages('charge.js')).toMatchObject([
-    { line: 4, message: `${message(ADVICE.confluent)} (cause: kafka.js:2)` },
-  ]);
-});
+    expect(project.messages('charge.js')).toMatchObject([
+      { line: 4, message: `${message(advice)} (cause: kafka.js:2)` },
+    ]);
+  },
+);

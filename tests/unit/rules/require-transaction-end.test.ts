@@ -453,6 +453,29 @@ describe('a transaction that stays open', () => {
     );
   });
 
+  it.each([
+    [
+      'a promise queue',
+      'const result = queue.then(() => attempt(work)); queue = result.catch(() => {}); return result;',
+    ],
+    ['a mutex', 'const release = await mutex.acquire(); try { await attempt(work); } finally { release(); }'],
+    ['a task queue', 'await tasks.add(() => attempt(work));'],
+  ])('is not said to need a commit if the next call waits for it behind %s', (_, run) => {
+    const code = kafkajs(`import { Mutex } from 'async-mutex'; import PQueue from 'p-queue';
+      const mutex = new Mutex(); const tasks = new PQueue({ concurrency: 1 }); let queue = Promise.resolve();
+      const begin = () => producer.transaction();
+      async function attempt(work) {
+        try { const tx = await begin(); await work(tx); await tx.commit(); } catch { process.exit(1); }
+      }
+      async function run(work) { ${run} }
+      const audit = (record) => run((tx) => tx.send(record));
+      export const cancel = (order, entry) => run(async (tx) => { await tx.send(order); await audit(entry); });`);
+
+    expect(said(code)).toEqual([
+      "This transaction is still open when a call inside it begins the next one on line 3. Send that call's records in this transaction, or move the call to where this transaction has ended and no longer holds a queue or lock.",
+    ]);
+  });
+
   it("needs no new producer after an error of the application's own", () => {
     const body = 'try { await enrich(record); } catch (error) { return { error }; } await tx.commit();';
 

@@ -32,7 +32,7 @@ interface Consumer {
    */
   readonly setting: ReturnType<typeof autoCommitIn>;
   readonly site?: Site;
-  /** Whether the settings turn it on with librdkafka's key, `enable.auto.commit`. */
+  /** Whether `enable.auto.commit` turns it off: the settings have that key, or no `kafkaJS` block. */
   readonly isNative: boolean;
   readonly group: Value | undefined;
   /** The settings or the call that leave auto-commit on. */
@@ -119,6 +119,9 @@ export const autoCommit: Check = ({ interpreter, report }) => {
         !useOfClientMember(interpreter, [store.method], interpreter.project.linted.functions) &&
         !['on', 'absent'].includes(autoCommitIn(interpreter, state, known, [[store.key]]));
       const group = firstSetting(interpreter, state, settings, ['groupId']);
+      const lacksBlock =
+        keys.some(([key]) => key === AUTO_COMMIT_KEY) &&
+        firstSetting(interpreter, state, settings.slice(0, 1), ['kafkaJS']) === 'absent';
       const place = site.beside(at);
       const consumer: Consumer = {
         // Another path may have created it already.
@@ -126,7 +129,7 @@ export const autoCommit: Check = ({ interpreter, report }) => {
         client,
         setting,
         site: place,
-        isNative: autoCommitIn(interpreter, state, known, [['enable.auto.commit']]) === 'on',
+        isNative: lacksBlock || autoCommitIn(interpreter, state, known, [[AUTO_COMMIT_KEY]]) === 'on',
         group: typeof group === 'object' ? group.value : undefined,
       };
       consumers.set(created, consumer);

@@ -21,7 +21,7 @@ const consuming = (
 describe('a batch without automatic resolution', () => {
   it('is reported if nothing resolves it', () => {
     expect(messageTextsFrom('require-matching-offsets', consuming('false', ''))).toEqual([
-      'Nothing resolves the offsets of a batch, so the consumer fetches it again and its output is committed again. After each commit, call `resolveOffset()` with the offset of the last record in that transaction.',
+      'Nothing resolves the offsets of a batch, so the consumer fetches it again and its output is committed again. Call `resolveOffset()` for each record once it and all earlier ones are committed or skipped on purpose, and for no other record.',
     ]);
   });
 
