@@ -136,8 +136,69 @@ it.concurrent.for(clientsOf('kafkajs'))(
   },
 );
 
-// kafkajs does not repeat a commit request.
-it.concurrent.for(clientsOf('confluent', 'rdkafka', 'platformatic'))(
+// kafkajs does not repeat a commit request, and librdkafka does so unseen.
+describe.concurrent.each(clientsOf('platformatic'))(
+  'after a repeated request, $name',
+  MAY_STALL,
+  (client) => {
+    describe.each(['publisher', 'retry'] as const)('with the %s recipe', (recipe) => {
+      const deliveredBy = publishedBy(client, recipe);
+
+      it('lets no late commit request commit a call that fails', async () => {
+        const delivered = await deliveredBy(async ({ publish }, scenario) => {
+          const deliver = delayNextEnd(scenario);
+          await publish(recordsOf('first'));
+          // The broker writes the record, but the send fails.
+          const injection = await inject(scenario, FAULTS.produceLost);
+          scenario.once('before abort', () => deliver().then(injection.end));
+          const [{ status }] = await Promise.allSettled([publish(recordsOf('a'))]);
+          if (status === 'rejected') await publish(recordsOf('a'));
+        });
+
+        expect(delivered).toEqual(['first', 'a']);
+      });
+
+      it('lets no late abort request abort a queued call, also during a shutdown', async () => {
+        const delivered = await deliveredBy(async ({ publish, close }, scenario) => {
+          // A failed send may not have opened the transaction on the broker, so its response is lost instead.
+          const injection = await inject(scenario, FAULTS.produceLost);
+          scenario.once('before abort', async () => {
+            await injection.end();
+            scenario.once('before commit', delayNextEnd(scenario));
+          });
+          const calls = Promise.allSettled([publish(recordsOf('a')), publish(recordsOf('b')), close()]);
+
+          expect((await calls).map(({ status }) => status)).toEqual([
+            recipe === 'retry' ? 'fulfilled' : 'rejected',
+            'fulfilled',
+            'fulfilled',
+          ]);
+        });
+
+        expect(delivered).toEqual(recipe === 'retry' ? ['a', 'b'] : ['b']);
+      });
+    });
+
+    it('with the consumer recipe, lets no late commit request commit an output without its offset', () =>
+      Scenario.run({ output: 'payments' }, async (scenario) => {
+        const supervisor = new Supervisor(scenario, client, recipeFor(client, 'consumer'));
+        const deliver = delayNextEnd(scenario);
+        scenario.once('before commit', () => {
+          scenario.once('before sendOffsets', async () => {
+            await deliver();
+            supervisor.kill();
+          });
+          return Promise.resolve();
+        });
+        await scenario.cluster.write(scenario.name('orders'), ['a', 'b', 'c']);
+        await runUntilCommitted(scenario, [supervisor], 3);
+
+        expect(await scenario.delivered()).toEqual(['a', 'b', 'c']);
+      }));
+  },
+);
+
+it.concurrent.for(clientsOf('confluent', 'rdkafka'))(
   'the retry recipe on $name does not send again what a delayed commit request has committed',
   MAY_STALL,
   async (client) => {

@@ -8,7 +8,7 @@ type Package = typeof Platformatic;
 type Transaction = NonNullable<Platformatic.Producer['transaction']>;
 type Close = (force: boolean, callback: (error: Error | null) => void) => void;
 
-const TIMING = { requestTimeout: REQUEST_TIMEOUT_MS, retryDelay: 300 };
+const RETRY_DELAY_MS = 300;
 
 function instrumented(platformatic: Package, application: Application): Package {
   const { scenario } = application;
@@ -18,7 +18,12 @@ function instrumented(platformatic: Package, application: Application): Package 
       // `timeout` is the transaction time-out, among other things.
       const producer = new platformatic.Producer({
         ...options,
-        ...TIMING,
+        requestTimeout: REQUEST_TIMEOUT_MS,
+        retryDelay(...retry) {
+          // The recipes learn of a repeated request from this call.
+          if (typeof options.retryDelay === 'function') options.retryDelay(...retry);
+          return RETRY_DELAY_MS;
+        },
         timeout: scenario.transactionTimeoutMs,
       });
       if (options.transactionalId) scenario.transactionalIds.add(options.transactionalId);
