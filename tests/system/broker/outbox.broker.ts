@@ -129,6 +129,16 @@ describe.concurrent.each(CLIENTS)('the outbox recipe with $name', (client) => {
       }),
   );
 
+  it.runIf(client.profile === 'rdkafka')('sets aside a row with a header that the client would cut', () =>
+    Scenario.run({}, async (scenario) => {
+      const table = new OutboxTable(scenario.outputTopic, ['a', 'b', 'c']);
+      Object.assign(table.rows[1] ?? {}, { headers: { trace: 'a\0b' } });
+
+      expect(await relayAll(scenario, client, table)).toEqual(['0 a', '2 c']);
+      expect(table.idsSetAside).toEqual([1]);
+    }),
+  );
+
   it('sets aside a row without a key on a compacted topic', () =>
     Scenario.run({ isCompacted: true }, async (scenario) => {
       const table = new OutboxTable(scenario.outputTopic, ['a', 'b', 'c']).withKeys(['a', null, 'c']);

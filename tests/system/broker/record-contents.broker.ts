@@ -2,8 +2,8 @@
 // and no others.
 
 import { describe, expect, it } from 'vitest';
-import { CLIENTS } from './clients/index.ts';
-import { CORRECT_PROGRAMS, recipeFor } from './correct-programs.ts';
+import { CLIENTS, clientsOf } from './clients/index.ts';
+import { CORRECT_PROGRAMS, recipeFor, runnerProgramsFor } from './correct-programs.ts';
 import { FAULTS, inject } from './harness/faults.ts';
 import { loadProgram } from './harness/program.ts';
 import { Scenario } from './harness/scenario.ts';
@@ -89,6 +89,47 @@ describe.concurrent.each(
     }));
 });
 
+describe.concurrent.each(
+  clientsOf('rdkafka').flatMap((client) =>
+    (['publisher', 'retry'] as const).map((recipe) => ({ client, recipe })),
+  ),
+)('the headers of the $recipe recipe on $client.name', { retry: 2 }, ({ client, recipe }) => {
+  const sendsBuffers = client.name !== 'node-rdkafka';
+
+  it('arrive unchanged, or their call is refused at its first attempt', () =>
+    Scenario.run({}, async (scenario) => {
+      const program = await loadProgram(await scenario.startApplication(), client, recipeFor(client, recipe));
+      const publish = program['publish'] as (messages: object[]) => Promise<void>;
+      const texts = { text: 'größe', empty: '', utf8: bytes('\uFEFF\uFFFD€') };
+      const binary = [{ id: Buffer.from([0xff, 1]) }, { id: Buffer.from([0, 0, 0, 7]) }];
+      const others = [
+        { id: 'a\0b' },
+        { 'i\0d': 'a' },
+        { id: undefined },
+        { id: null },
+        { id: new Uint8Array(1) },
+      ];
+      const [sent, refused] = sendsBuffers ? [[texts, ...binary], others] : [[texts], [...binary, ...others]];
+      const results = await Promise.allSettled(
+        [...refused, ...sent].map((headers) => publish([{ value: 'a' }, { value: 'b', headers }])),
+      );
+
+      expect(results).toMatchObject([
+        ...refused.map((headers) => ({
+          reason: { message: `The client cannot send the header ${Object.keys(headers).join()} unchanged` },
+        })),
+        ...sent.map(() => ({ status: 'fulfilled' })),
+      ]);
+      expect(scenario.calls.filter(({ operation }) => operation === 'begin')).toHaveLength(results.length);
+      expect((await outputOf(scenario)).map(({ headers }) => headers)).toEqual(
+        sent.flatMap((headers) => [
+          {},
+          Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, Buffer.from(value)])),
+        ]),
+      );
+    }));
+});
+
 describe.concurrent.each(CORRECT_PROGRAMS.filter(({ carriesOffsets }) => carriesOffsets))(
   '$name',
   ({ client, program }) => {
@@ -100,17 +141,13 @@ describe.concurrent.each(CORRECT_PROGRAMS.filter(({ carriesOffsets }) => carries
           { ...common, value: null, headers: { type: bytes('deleted') } },
           { ...common, value: bytes('') },
         ];
+        const binary = client.name === 'node-rdkafka' ? [] : [{ value: bytes('a'), headers: { id: BINARY } }];
         // The output topic has no partition 1.
-        const input = [...records, { value: 'a', headers: { id: BINARY } }].map((one) => ({
-          ...one,
-          partition: 1,
-        }));
+        const input = [...records, ...binary].map((one) => ({ ...one, partition: 1 }));
         await scenario.cluster.writeTransactions(scenario.name('orders'), [['commit', input]]);
         await supervise(scenario, client, program)(input.length);
 
-        // node-rdkafka corrupts a binary header, as its page says.
-        const id = client.name === 'node-rdkafka' ? bytes('\uFFFD') : BINARY;
-        expect(await outputOf(scenario)).toMatchObject([...records, { headers: { id } }]);
+        expect(await outputOf(scenario)).toMatchObject([...records, ...binary]);
       }));
 
     // The reason why the manual requires Platformatic 2.15.0.
@@ -130,6 +167,41 @@ describe.concurrent.each(CORRECT_PROGRAMS.filter(({ carriesOffsets }) => carries
           await supervise(scenario, client, program)(7);
 
           expect(await scenario.delivered()).toEqual(deliversAborted ? ['aborted-1', 'a', 'b'] : ['a', 'b']);
+        }),
+    );
+  },
+);
+
+describe.concurrent.each(CLIENTS.filter(({ name }) => name === 'node-rdkafka'))(
+  'an input with a binary header, which $name cannot send,',
+  (client) => {
+    const INPUT = [
+      { value: 'a' },
+      { value: 'b', headers: { id: Buffer.from([0xff, 1]) } },
+      { value: 'c', headers: { id: Buffer.from([0, 7]) } },
+      { value: 'd' },
+    ];
+
+    it('is set aside by the consumer recipe', () =>
+      Scenario.run({ output: 'payments' }, async (scenario) => {
+        const [input, setAside] = [scenario.name('orders'), scenario.name('payments-oversized')];
+        await scenario.cluster.createTopics([{ topic: setAside }]);
+        await scenario.cluster.writeTransactions(input, [['commit', INPUT]]);
+        await supervise(scenario, client, recipeFor(client, 'consumer'))(INPUT.length);
+
+        expect(await scenario.delivered()).toEqual(['a', 'd']);
+        expect(await scenario.cluster.readCommitted(setAside)).toEqual([`${input}:0:1`, `${input}:0:2`]);
+      }));
+
+    it.for(runnerProgramsFor(client, 'Consume, transform, produce'))(
+      "stops the runner's consumer",
+      (program) =>
+        Scenario.run({ output: 'payments' }, async (scenario) => {
+          await scenario.cluster.writeTransactions(scenario.name('orders'), [['commit', INPUT]]);
+          const { run } = await loadProgram(await scenario.startApplication(), client, program);
+
+          await expect((run as () => Promise<void>)()).rejects.toThrow('Record 1 has a binary header');
+          expect(await scenario.delivered()).toEqual(['a']);
         }),
     );
   },

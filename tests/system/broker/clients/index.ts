@@ -21,13 +21,10 @@ export const requireExtra = (): NodeJS.Require => createRequire(path.join(EXTRA_
 /** The clients that scripts/testing/install-broker-clients.ts provides. */
 function extraClients(): TestClient[] {
   const require = requireExtra();
-  const confluent = require('@confluentinc/kafka-javascript') as {
-    KafkaJS: typeof KafkaJS;
-    RdKafka: typeof Rdkafka;
-  };
+  const confluent = require('@confluentinc/kafka-javascript') as typeof Rdkafka & { KafkaJS: typeof KafkaJS };
   return [
     confluentClient('Confluent, KafkaJS API', confluent.KafkaJS),
-    rdkafkaClient('Confluent, RdKafka API', confluent.RdKafka),
+    rdkafkaClient('Confluent, RdKafka API', confluent),
     rdkafkaClient('node-rdkafka', require('node-rdkafka') as typeof Rdkafka),
     platformaticClient('Platformatic 2', require('@platformatic/kafka') as typeof platformatic1),
   ];
