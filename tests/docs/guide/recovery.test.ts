@@ -1,9 +1,10 @@
 /* The programs of docs/recovery.md, with the real producer of kafkajs on brokers in memory. */
 import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
-import type { Producer, ProducerRecord } from 'kafkajs';
+import type { Message, Producer } from 'kafkajs';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
+import { recipeSource } from '../../../scripts/build/recipe-source.ts';
 import { profileOf } from '../../../src/clients/index.ts';
 import { checked } from '../../harness/checked.ts';
 import { project } from '../../harness/temporary-project.ts';
@@ -21,16 +22,20 @@ import {
 
 const PAGE = readFileSync(new URL('../../../docs/recovery.md', import.meta.url), 'utf8');
 
-const codeUnder = (heading: string): string => blocksUnder(PAGE, heading)[0]?.code ?? '';
+/** For a shared producer, the page refers to the publisher recipe. */
+const codeUnder = (heading: string): string =>
+  heading === 'A shared producer'
+    ? recipeSource('kafkajs', 'publisher')
+    : (blocksUnder(PAGE, heading)[0]?.code ?? '');
 
 const TOPIC_AUTHORIZATION_FAILED = 29;
 
 /** What the programs export. Each has only some of it. */
 interface Program {
-  publish(records: ProducerRecord[]): Promise<void>;
+  publish(records: Message[]): Promise<void>;
   close(): Promise<void>;
   handle(...args: [Producer, payload: object] | [payload: object]): Promise<void>;
-  pending: ProducerRecord[];
+  pending: Message[];
   flush(): Promise<void>;
   exportRows(producer: Producer, rows: object[], cursor: { save(id: string): void }): Promise<void>;
 }
@@ -83,7 +88,7 @@ class Service {
 
   /** Publishes each value with a send of its own, in one transaction. */
   publish(...values: string[]): Promise<'resolved' | 'rejected'> {
-    const records = values.map((value) => ({ topic: 'orders', messages: [{ key: '0', value }] }));
+    const records = values.map((value) => ({ key: '0', value }));
     return this.program.publish(records).then(
       () => 'resolved',
       () => 'rejected',
@@ -242,7 +247,7 @@ describe('A consumer', () => {
 });
 
 describe('Records in a shared array', () => {
-  const recordOf = (value: string): ProducerRecord => ({ topic: 'orders', messages: [{ key: '0', value }] });
+  const recordOf = (value: string): Message => ({ key: '0', value });
 
   function serviceWith(...values: string[]): Service {
     const service = new Service('A shared producer');
@@ -439,10 +444,11 @@ describe('Progress in a cursor of your own', () => {
   });
 
   it.each(FAULTS)(
-    'with kafkajs and no loop, doubles only a commit in doubt after $name',
+    "with kafkajs's publisher recipe, doubles only a commit in doubt after $name",
     async ({ start, commits }) => {
-      const service = new Service('Progress in a cursor of your own');
-      service.load(code.replace(/for \(let attempt[^]*?(?=await cursor)/, 'await transaction.commit();'));
+      const service = new Service('A shared producer');
+      const publishRows = 'await exports.publish(rows.map(({ id, value }) => ({ key: id, value })));';
+      service.load(code.replace(/const transaction[^]*?(?=await cursor)/, publishRows));
       const saved: string[] = [];
       const runJob = async (): Promise<void> => {
         const producer = service.producer();
@@ -490,7 +496,7 @@ describe('in a service that calls them', () => {
     const { reports, notes, coverage } = await checked(
       project({
         'package.json': '{ "dependencies": { "kafkajs": "2", "@confluentinc/kafka-javascript": "1" } }',
-        'publisher.js': codeUnder('A shared producer'),
+        'publisher.ts': codeUnder('A shared producer'),
         'example.js': codeUnder(heading),
         'main.js': main,
       }),

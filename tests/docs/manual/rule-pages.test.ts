@@ -50,3 +50,20 @@ it.each(Object.keys(rules))(
     for (const page of Object.values(RECIPE_PAGES)) expect(top).toContain(`](../recipes/${page})`);
   },
 );
+
+// kafkajs's retry can lose a record without a key, or records that go to several brokers in one send.
+describe('each send in a correct example for kafkajs has one record, with a key that cannot be null', () => {
+  const SEND = /\btransaction\.send(?:Batch)?\([^;]*;/g;
+  const KEYED = /messages: \[\{ key(?:, |: [\w.]+ \?\? )/;
+  const ONE_PARAMETER = /messages: \[\w+\]/;
+
+  it.each(withExamples.filter((name) => name !== 'require-transaction-end'))('%s', (name) => {
+    const page = documentOf(name);
+    const code = blocksUnder(page, 'Correct').map((block) => block.code);
+    const sends = page.includes("from 'kafkajs'") ? (code.join().match(SEND) ?? []) : [];
+
+    for (const send of sends) {
+      expect(send).toMatch(page.includes('Message & { key: string }') ? ONE_PARAMETER : KEYED);
+    }
+  });
+});

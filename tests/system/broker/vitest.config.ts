@@ -10,7 +10,7 @@ export default defineConfig({
     root: path.join(import.meta.dirname, '../../..'),
     include: ['tests/system/broker/*.broker.ts'],
     exclude: isExtra
-      ? []
+      ? ['tests/system/broker/{kafkajs-settings,recovery-examples}.broker.ts']
       : ['tests/system/broker/{confluent-releases,kept-after-abort,repeated-commit}.broker.ts'],
     // Each librdkafka client keeps the metadata of all topics, of which a full run creates thousands.
     execArgv: [...shared.execArgv, ...(isExtra ? ['--max-old-space-size=8192'] : [])],

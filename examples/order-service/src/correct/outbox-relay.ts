@@ -22,12 +22,9 @@ export function createOutboxRelay({
 
     const transaction = await producer.transaction();
     try {
-      await transaction.sendBatch({
-        topicMessages: rows.map((row) => ({
-          topic: row.topic,
-          messages: [{ key: row.key, value: row.payload }],
-        })),
-      });
+      for (const { topic, key, payload } of rows) {
+        await transaction.send({ topic, messages: [{ key, value: payload }] });
+      }
     } catch (error) {
       await transaction.abort().catch((abortError: unknown) => {
         log.warn('the abort failed, too', abortError);

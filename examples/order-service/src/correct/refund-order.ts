@@ -54,10 +54,12 @@ export function createRefunds({ producer, createProducer, log }: Deps) {
   async function returnLines(order: Order): Promise<void> {
     const transaction = await producer.transaction();
     try {
-      await transaction.send({
-        topic: 'stock.returned',
-        messages: order.lines.map((line) => ({ key: line.sku, value: String(line.quantity) })),
-      });
+      for (const { sku, quantity } of order.lines) {
+        await transaction.send({
+          topic: 'stock.returned',
+          messages: [{ key: sku, value: String(quantity) }],
+        });
+      }
     } catch (error) {
       await transaction.abort().catch((abortError: unknown) => {
         log.warn('the abort failed, too', abortError);

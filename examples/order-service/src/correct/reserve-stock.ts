@@ -16,7 +16,7 @@ export function createStockKeeper({ producer, groupId, log }: Deps) {
     try {
       await transaction.send({
         topic: 'stock.reserved',
-        messages: [{ key: message.key, value: message.value }],
+        messages: [{ key: message.key ?? message.offset, value: message.value }],
       });
       await transaction.sendOffsets({
         consumerGroupId: groupId,
@@ -36,12 +36,9 @@ export function createStockKeeper({ producer, groupId, log }: Deps) {
     const transaction = await producer.transaction();
     try {
       // Both records and the offset: all of it counts, or none.
-      await transaction.sendBatch({
-        topicMessages: [
-          { topic: 'stock.released', messages: [{ key: message.key, value: message.value }] },
-          { topic: 'stock.audit', messages: [{ key: message.key, value: 'released' }] },
-        ],
-      });
+      const key = message.key ?? message.offset;
+      await transaction.send({ topic: 'stock.released', messages: [{ key, value: message.value }] });
+      await transaction.send({ topic: 'stock.audit', messages: [{ key, value: 'released' }] });
       await transaction.sendOffsets({
         consumerGroupId: groupId,
         topics: [{ topic, partitions: [{ partition, offset: nextOffset(message.offset) }] }],

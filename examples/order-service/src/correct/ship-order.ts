@@ -32,7 +32,8 @@ export function requestShipments({ producer, consumer, log }: Deps): Promise<voi
     autoCommit: false,
     eachMessage: (input) =>
       orExit(log, async () => {
-        const { key, value } = input.message;
+        const { offset, value } = input.message;
+        const key = input.message.key ?? offset;
         const transaction = await producer.transaction();
         try {
           await transaction.send({ topic: 'shipments.requested', messages: [{ key, value }] });
@@ -52,7 +53,8 @@ export function announceDispatches({ producer, consumer, log }: Deps): Promise<v
     autoCommit: false,
     eachMessage: (input) =>
       orExit(log, async () => {
-        const { key, value } = input.message;
+        const { offset, value } = input.message;
+        const key = input.message.key ?? offset;
         const transaction = await producer.transaction();
         try {
           await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });

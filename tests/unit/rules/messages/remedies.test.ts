@@ -31,7 +31,7 @@ export async function announce(record) {
     ]);
   });
 
-  // tests/docs/manual lints the other choice, which is the program of docs/recovery.md.
+  // tests/docs/manual lints the other choice, which is the publisher recipe.
   it('has no report once it follows those messages, and exits', () => {
     expect(
       messagesOf(`import { Kafka } from 'kafkajs';
