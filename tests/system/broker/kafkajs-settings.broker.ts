@@ -52,8 +52,9 @@ describe.concurrent.each(clientsOf('kafkajs'))('$name, after a lost response', {
       const producer = await connect(scenario, { idempotent: true, maxInFlightRequests: 1, transactionalId });
       const transaction = await producer.transaction();
       await inject(scenario, FAULTS.produceLostOnce);
-      for (const value of VALUES)
+      for (const value of VALUES) {
         await transaction.send({ topic: scenario.outputTopic, messages: [{ value }] });
+      }
       await transaction.commit();
 
       expect((await scenario.delivered()).sort()).toEqual(['a', 'a', 'c']);

@@ -1,4 +1,4 @@
-// The kafkajs examples of docs/recovery.md, with records that have no key, two partitions and a lost response.
+// The kafkajs examples of docs/recovery.md, with records without a key, two partitions and a lost response.
 // kafkajs-settings.broker.ts shows what kafkajs does to such records unless they keep their partition.
 
 import { describe, expect, it } from 'vitest';
