@@ -30,7 +30,13 @@ import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import { isArgument } from '../../engine/entry-points/invoke.ts';
 import type { Exit } from '../../engine/interpreter.ts';
 import { runState } from '../../engine/run-state.ts';
-import { defunctVariants, isListed, unknownVariants, variantsOfMistake } from '../../kafka/errors/effects.ts';
+import {
+  defunctVariants,
+  isListed,
+  isPicked,
+  unknownVariants,
+  variantsOfMistake,
+} from '../../kafka/errors/effects.ts';
 import { certainOrigins, reportError, type Check, type CheckContext } from '../check.ts';
 import { writtenIn } from '../queries/report-sites.ts';
 import { isGuarded, soleError } from '../queries/sole-error.ts';
@@ -61,9 +67,9 @@ function goesOn({ interpreter, fates }: CheckContext, abortError: ErrorRecord, e
   return exit.entry.kind === 'exported' || fates.lifetimes.mayRunAgain(exit, abortError);
 }
 
-/** Whether the path of an unknown error recovers, or throws while the picked errors do not. */
+/** Whether the path of an unknown error recovers, or throws while Kafka's abortable errors do not. */
 function escalates({ fates }: CheckContext, { error, origin, exit }: Path, picked: Path): boolean {
-  if (exit?.kind === 'throw' && picked.exit?.kind !== 'throw') return true;
+  if (exit?.kind === 'throw' && picked.exit?.kind !== 'throw' && isPicked(picked.origin)) return true;
   // After `else await producer.close(); throw error`, unknown callers must recover, and may after any error.
   const isLeftToCallers = exit?.kind === 'throw' && exit.entry.kind === 'exported';
   if (isLeftToCallers && fates.fateAtExit(exit, error) === 'closed') {

@@ -150,6 +150,12 @@ it("accepts a bare abort in a consumer's handler, whose error stops the consumer
   expect(strictRulesIn(code)).not.toContain(RULE);
 });
 
+it("accepts a logged abort after the program's own error, if Kafka's errors are only rethrown", () => {
+  const code = validating(`${LOGGED_ABORT} return false;`).replace(REPLACE, LOGGED_ABORT);
+
+  expect(strictRulesIn(code)).not.toContain(RULE);
+});
+
 it('only warns if unknown code gets the error', () => {
   const code = job('await producer.abortTransaction().catch((abortError) => tracker.submit(abortError));');
 

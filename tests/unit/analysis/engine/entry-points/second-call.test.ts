@@ -91,10 +91,10 @@ describe('a producer that is kept for the next call', () => {
     const reports = lint(program(consumer('throw e;')), 'program.ts');
 
     expect(reports.filter(({ rule }) => rule === RULE).map(({ message }) => message)).toMatchInlineSnapshot(`
-        [
-          "The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from \`send()\` (line 10). After any error, even from the begin or the abort, call \`process.exit(1)\`, and have a supervisor restart the process. Exit in the handler: a CRASH listener runs too late.",
-        ]
-      `);
+      [
+        "With kafkajs, an abort is not enough if \`send()\` (line 10) times out: the broker can silently drop this producer's next records as duplicates. After any error, even from the begin or the abort, call \`process.exit(1)\`, and have a supervisor restart the process. Exit in the handler: a CRASH listener runs too late.",
+      ]
+    `);
   });
 
   it.each([
