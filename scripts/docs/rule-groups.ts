@@ -29,6 +29,7 @@ const GROUPS: readonly RuleGroup[] = [
       'no-dead-error-check',
       'no-defunct-producer-reuse',
       'no-futile-retry',
+      'no-ignored-failure',
       'no-replay-after-commit',
       'no-unguarded-abort',
     ],

@@ -9,6 +9,7 @@ import { noDeadErrorCheck } from './no-dead-error-check.ts';
 import { noDefunctProducerReuse } from './no-defunct-producer-reuse.ts';
 import { noFloatingTransactionCall } from './no-floating-transaction-call.ts';
 import { noFutileRetry } from './no-futile-retry.ts';
+import { noIgnoredFailure } from './no-ignored-failure.ts';
 import { noOperationOutsideTransaction } from './no-operation-outside-transaction.ts';
 import { noOutdatedRunner } from './no-outdated-runner.ts';
 import { noParallelSends } from './no-parallel-sends.ts';
@@ -39,6 +40,7 @@ export const rules = {
   'no-defunct-producer-reuse': noDefunctProducerReuse,
   'no-floating-transaction-call': noFloatingTransactionCall,
   'no-futile-retry': noFutileRetry,
+  'no-ignored-failure': noIgnoredFailure,
   'no-operation-outside-transaction': noOperationOutsideTransaction,
   'no-outdated-runner': noOutdatedRunner,
   'no-parallel-sends': noParallelSends,

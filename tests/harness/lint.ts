@@ -15,7 +15,7 @@ export interface Report {
   readonly message: string;
 }
 
-/** `strict` leaves out the advisory rules, and `all` has them. */
+/** `strict` leaves out the advisory rules and `no-ignored-failure`, and `all` has them. */
 type Preset = 'recommended' | 'strict' | 'all';
 
 const CONFIGS = {

@@ -41,7 +41,6 @@ export type SilenceKind =
   | 'rewind'
   | 'dead-letter'
   | 'receipt'
-  | 'no-receipt'
   | 'no-retries'
   | 'clean-up-abort'
   | 'answered-refusal';

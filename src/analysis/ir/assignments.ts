@@ -132,7 +132,9 @@ function lowerStep(
   const reference = referenceOf(b, target);
   const from = reference.get();
   const value = b.value({ op: 'step', from, operator, by: by(), at: b.at(node) });
+  b.isAssigning = true;
   reference.set(value, true); // `isPrimitive`: the result is a number or a string
+  b.isAssigning = false;
   return { from, value };
 }
 

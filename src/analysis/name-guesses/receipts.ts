@@ -16,7 +16,9 @@ const WRITING_VERBS =
   /^(?:mark|h?set|put|save|store|persist|write|record|update|upsert|advance|commit|checkpoint)$/;
 const INSERTING_VERBS = /^(?:insert|create|s?add)$/;
 const DISPOSING_VERBS = /^(?:[hx]?del|delete|destroy|remove|[lsz]rem|unlink|rm|rename|complete|confirm)$/;
-const ACKNOWLEDGEMENTS = /^(?:x?ack|acknowledge|(?:complete|delete) message)\b/;
+
+export const looksLikeAcknowledgement = (name: string): boolean =>
+  /^(?:x?ack|acknowledge|(?:complete|delete) message)\b/.test(wordsIn(name).join(' '));
 
 /** The words that say what a write is for. The first match decides. */
 const SUBJECTS: readonly (readonly [RegExp, Confirmation])[] = [
@@ -48,11 +50,11 @@ export function confirmationNamedBy(
   texts: readonly string[],
 ): Confirmation | undefined {
   // `findByIdAndUpdate` is an update.
-  const words = wordsIn(path.at(-1)?.replace(/^find\w*And/, '') ?? '');
-  if (ACKNOWLEDGEMENTS.test(words.join(' '))) return { kind: 'acknowledgement', mayBeOwnWork: false };
+  const name = path.at(-1)?.replace(/^find\w*And/, '') ?? '';
+  if (looksLikeAcknowledgement(name)) return { kind: 'acknowledgement', mayBeOwnWork: false };
 
   const sql = texts.map((text) => SQL_WRITE.exec(text)?.slice(1).filter(Boolean)).find(Boolean);
-  const verb = sql?.[0]?.toLowerCase() ?? words[0] ?? '';
+  const verb = sql?.[0]?.toLowerCase() ?? wordsIn(name)[0] ?? '';
   const disposes = DISPOSING_VERBS.test(verb);
   if (!disposes && !WRITING_VERBS.test(verb) && !INSERTING_VERBS.test(verb)) return undefined;
 
@@ -71,36 +73,11 @@ export const looksLikePayload = (name: string): boolean =>
 
 const PREPARING_VERBS =
   /^(?:encode|decode|seriali[sz]e|compress|enrich|transform|convert|normali[sz]e|build|lookup|parse|validate)$/;
-const GUARDING_VERBS =
-  /^(?:authenticate|invariant|throw|validate|verify|check|assert|parse|claim|lock|acquire|release|unlock)$/;
 
 /** `await enrich(order)` only prepares the records, if its result is read. */
 export const looksLikePreparation = (name: string): boolean => PREPARING_VERBS.test(wordsIn(name)[0] ?? '');
 
-/** `verifySignature(request)` and `await claim(row)` only guard the work on their input. */
-export const looksLikeGuard = (name: string): boolean => GUARDING_VERBS.test(wordsIn(name)[0] ?? '');
-
-const CHANGING_VERBS = /^(?:increment|decrement|post|patch|push|splice)$/;
-
-/** `orders.remove(id)` and `got.post(url)` change something, even if their result is read. */
-export function looksLikeChange(name: string): boolean {
-  const [verb = ''] = wordsIn(name);
-  return [WRITING_VERBS, INSERTING_VERBS, DISPOSING_VERBS, CHANGING_VERBS].some((verbs) => verbs.test(verb));
-}
-
-/** Without `await`, `createHmac()` and `createQueryBuilder()` only make an object. */
-export const looksLikeBuilder = (name: string): boolean => /^create[A-Z]/.test(name);
-
-/** A timer, a child process and a promise chain go on after their caller has returned. */
-export const looksLikeBackgroundWork = (path: readonly string[]): boolean =>
-  /^(?:set(?:Timeout|Immediate|Interval)|spawn|fork|then|catch|emit)$/.test(path.at(-1) ?? '');
-
-/** `roles.includes(role)` and `User.exists(filter)` only answer a question. */
-export const looksLikeTest = (name: string): boolean =>
-  /^(?:exists|has|includes|some|every|test|startsWith|endsWith)$/.test(name);
-
-/** After `await sendMail(row)`, `markSent(row)` is about the mail. This can remove a report of a receipt. */
-export const looksLikeDelivery = (name: string): boolean =>
-  /^send (?:\w+ )?(?:e?mail|sms)$/.test(wordsIn(name).join(' '));
+/** `db.query('COMMIT')` and `trx.commit()` end a database's transaction. This can remove a report. */
+export const looksLikeCommit = (name = ''): boolean => wordsIn(name)[0] === 'commit';
 
 export const looksLikeId = (name: string): boolean => /^(?:id|key)s?$/.test(wordsIn(name).at(-1) ?? '');

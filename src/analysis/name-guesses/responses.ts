@@ -1,5 +1,4 @@
 /* Guesses which functions handle requests, and which calls answer them. */
-import { wordsIn } from './words.ts';
 
 /**
  * A serverless platform or a file router calls an exported `handler` or `POST` for each request. This can add
@@ -22,15 +21,3 @@ export const looksLikeResponse = ([first = '']: readonly string[]): boolean =>
 /** `Response.json()` and `NextResponse.json()` only build a response. This can add a report. */
 export const looksLikeResponseClass = (libraryName = ''): boolean =>
   /(?:^|:)(?:Next)?Response\b/.test(libraryName);
-
-/** `{ ok: true }` is the outcome of a command, and `{ enabled: true }` is content. This can add a report. */
-export const looksLikeOutcomeField = (name: string): boolean =>
-  /^(?:ok|success|sent|done|status|message|(?!enabled|allowed)[a-z]+ed)$/.test(name);
-
-/** `requestId` and `queuedAt` identify a command, and are not content. This can add a report. */
-export const looksLikeReferenceField = (name: string): boolean =>
-  /^(?:id|at|timestamp)$/.test(wordsIn(name).at(-1) ?? '');
-
-/** `res.clearCookie()`, `req.session.destroy()` and `res.write()` are work. This can remove a report. */
-export const looksLikeWorkOnRequest = (path: readonly string[]): boolean =>
-  path.some((name) => /^(?:(?:set|clear)?cookie|session|log(?:in|out)|write)$/i.test(name));

@@ -68,8 +68,7 @@ export const REASONS: Readonly<Record<StopReason, (callee: string | undefined) =
   rewind: () => 'this may move the consumer, or keep it from delivering the wrong record',
   'dead-letter': () => 'this call counts as a dead letter for the failed record',
   receipt: (callee) =>
-    `${callee ?? 'the end of the entry point'} is a receipt for the records, but the failure has effects that a commit does not have`,
-  'no-receipt': () => 'this drops the failure, but no receipt for its records was found after it',
+    `${callee ?? 'this'} is a receipt for the records, but only the failure leads to code that gets them or the error`,
   'no-retries': () => 'this consumer has no retries, so it restarts from the committed offsets',
   'answered-refusal': () =>
     'the client refuses this abort while the commit is in doubt, and the program may act on that refusal',

@@ -18,6 +18,7 @@ const MISSED = new Set([
   'renewal-scheduler',
   'roster-sync',
   'ticket-gateway',
+  'webhook-receiver', // It gets the warning of `no-ignored-failure`.
 ]);
 /** These are labelled correct, but their Platformatic producers lack `producerId: -1n`. */
 const FALSELY_REPORTED = new Set([

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { ADVISORY_RULES } from '../../../src/cli/check/result.ts';
 import { RECIPE_PAGES } from '../../../src/cli/recipes.ts';
 import { rules } from '../../../src/rules/index.ts';
 import { MAIN_RULES } from '../../harness/main-rules.ts';
 import { lint } from '../../harness/lint.ts';
 import { blocksUnder, brokerExamplesOf, documentOf } from '../../harness/manual/rule-documents.ts';
+import { NOISY_IN_FRAGMENTS } from '../../harness/presets.ts';
 import { exampleFile } from '../../harness/runner/runners.ts';
 
 // Code that reaches a limit is too long for a page.
@@ -12,7 +12,7 @@ const withExamples = Object.keys(rules).filter((name) => name !== 'require-compl
 
 describe.each(withExamples)('the page of %s', (name) => {
   const text = documentOf(name);
-  const preset = ADVISORY_RULES.some((rule) => rule === name) ? 'all' : 'strict';
+  const preset = NOISY_IN_FRAGMENTS.includes(name) ? 'all' : 'strict';
   const examplesUnder = (heading: string) =>
     [text, brokerExamplesOf(name)].flatMap((page) => blocksUnder(page, heading));
 
@@ -37,6 +37,7 @@ describe.each(withExamples)('the page of %s', (name) => {
     'has a correct example on line $line that no rule reports',
     ({ language, code }) => {
       expect(lint(code, exampleFile({ code, language }), preset)).toEqual([]);
+      expect(lint(code, exampleFile({ code, language }), 'recommended')).toEqual([]);
     },
   );
 });

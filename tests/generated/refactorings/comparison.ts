@@ -31,8 +31,9 @@ export const textAt = (file: string): string => readFileSync(path.join(folder, f
 
 export const programAt = (file: string): TSESLint.SourceCode => sourceOf(textAt(file), file);
 
+/** An ignored failure is left out: any unknown call that a change adds to its handler may keep the records. */
 export const kindsIn = (source: TSESLint.SourceCode, context?: FileContext): string[] =>
-  analysisOf(source, context)?.findings.map(({ kind }) => kind) ?? [];
+  analysisOf(source, context)?.findings.flatMap(({ kind }) => (kind === 'ignored-failure' ? [] : kind)) ?? [];
 
 /** Gives the kinds of the findings after a change; undefined if the change does not apply to the program. */
 export type Change = (source: TSESLint.SourceCode, file: string) => readonly string[] | undefined;

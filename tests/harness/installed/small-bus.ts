@@ -44,7 +44,8 @@ export async function outcomeOf(wrapper: Files, application: string): Promise<st
   const files = { 'package.json': JSON.stringify(MANIFEST), ...wrapper };
   const { reports, notes } = await checked(projectWith(files, { 'app.ts': application }).root);
   return [
-    ...reports.map(({ rule, line }) => `${rule}:${line}`),
+    // The applications only log their errors, since the subject is the producer and not the records.
+    ...reports.flatMap(({ rule, line }) => (rule === 'no-ignored-failure' ? [] : `${rule}:${line}`)),
     ...notes
       .filter(({ reason }) => reason === 'unreadable-package')
       .map(({ message }) => `unread ${/at `(.*?)`/.exec(message)?.[1] ?? ''}`),

@@ -37,6 +37,7 @@ describe.each(all)('the rule %s', (name, rule) => {
     expect(plugin.configs.strict.rules).toHaveProperty(
       [id],
       [
+        'no-ignored-failure',
         'no-outdated-runner',
         'no-unchecked-transaction',
         'no-unguarded-abort',
@@ -46,7 +47,12 @@ describe.each(all)('the rule %s', (name, rule) => {
         : 'error',
     );
     if (rule.meta.docs?.preset === 'recommended') {
-      const warnings = ['require-complete-analysis', 'no-outdated-runner', 'no-blocked-publisher'];
+      const warnings = [
+        'require-complete-analysis',
+        'no-outdated-runner',
+        'no-blocked-publisher',
+        'no-ignored-failure',
+      ];
       const severity = warnings.includes(name) ? 'warn' : 'error';
       expect(plugin.configs.recommended.rules).toHaveProperty([id], severity);
       expect(plugin.configs['recommended-type-checked'].rules).toHaveProperty([id], severity);

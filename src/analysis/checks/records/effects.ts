@@ -14,17 +14,24 @@ import {
   shapeOf,
   type Value,
 } from '../../domain/values.ts';
-import { isOnRequest } from '../../engine/entry-points/invoke.ts';
 import { pathOfTerm } from '../../engine/calls/calls.ts';
 import { writtenPath } from '../../engine/calls/logger-calls.ts';
 import { literalsOf } from '../../engine/errors/reactions.ts';
 import { stackOf, type Frame, type Interpreter, type Invocation } from '../../engine/interpreter.ts';
-import { instructionsOf, isCallersOutcome, isOnlyAwaited, isOnlyShared, isUnused } from '../../ir/uses.ts';
+import type { Call } from '../../ir/instructions.ts';
+import {
+  callsUsing,
+  instructionsOf,
+  isCallersOutcome,
+  isOnlyAwaited,
+  isOnlyShared,
+  isUnused,
+} from '../../ir/uses.ts';
 import { looksLikeAlert } from '../../name-guesses/alerts.ts';
 import { loggingNamedBy } from '../../name-guesses/logging.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
-import { looksLikeResponse } from '../../name-guesses/responses.ts';
 import { isModelCode } from '../../project/project.ts';
+import { functionAt } from '../queries/code-at.ts';
 
 /** A call, a write, or the end of an entry point. */
 export interface Effect {
@@ -36,6 +43,8 @@ export interface Effect {
   readonly exactKey: string;
   /** It is the end of an entry point. A failure need not reach each of those. */
   readonly isExit?: boolean;
+  /** It is a call or a shared write that gets neither the records nor an error, such as `isReady = false`. */
+  readonly isUnrelated?: boolean;
 }
 
 /** @param subject - Names the effect, if its site does not. */
@@ -56,13 +65,6 @@ export function effectOf(
 
 export const pathOfCall = (callee: Value, call: Invocation): readonly string[] =>
   writtenPath(call) ?? pathOfTerm(callee);
-
-/**
- * Whether a call is on the request of its entry point, or on a response. An injected service, as in
- * `this.orders.save(order)`, is an argument too, but one of the constructor.
- */
-export const isOnOwnRequest = (callee: Value, call: Invocation): boolean =>
-  isOnRequest(callee, looksLikeResponse(pathOfCall(callee, call)) ? undefined : call.site);
 
 /** The name in `ALERT_URL` or `settings.slackUrl`, or a literal address. */
 const addressIn = (value: Value | undefined): string | undefined =>
@@ -95,6 +97,14 @@ export function isBookkeeping(value: Value): boolean {
     hasFlag(value, Flag.Counter | Flag.Volatile) ||
     shapeOf(value)?.is === 'client'
   );
+}
+
+/** Whether a write is to a variable that selects the next input, as `since` does in `await changes(since)`. */
+export function movesPosition(interpreter: Interpreter, site: Site, name: string): boolean {
+  const fn = functionAt(interpreter, site);
+  const loadsInput = ({ isAwaited, isDiscarded, at }: Call): boolean =>
+    isAwaited && !isDiscarded && at.start < site.at.start;
+  return fn !== undefined && callsUsing(name, fn).some(loadsInput);
 }
 
 /**

@@ -9,9 +9,12 @@
  * effects.ts says what is compared.
  */
 import type { ErrorOrigin } from '../../domain/errors.ts';
-import { isWithin, type Site } from '../../domain/sites.ts';
+import type { Site } from '../../domain/sites.ts';
 import type { Receipt } from './receipts.ts';
-import { beginOf, type FailureEffect, type RecordedEffects } from './recorded-effects.ts';
+import { beginOf, type FailureEffect, type Reached, type RecordedEffects } from './recorded-effects.ts';
+
+const variantsOf = (reached: readonly Reached[] = []): bigint =>
+  reached.reduce((all, { mask }) => all | mask, 0n);
 
 /** Its answers are final once all entry points have run. */
 export class PathComparison {
@@ -25,6 +28,7 @@ export class PathComparison {
   #isOwn(origin: ErrorOrigin, effect: FailureEffect): boolean {
     const { site, key, exactKey, isIncidental, isInNextIteration, getsRecords } = effect;
     if (isIncidental) return false;
+    if (effect.failsProcess) return true;
     if (isInNextIteration) return !this.effects.isUsual(site);
 
     const afterCommit = this.effects.afterCommitOf(origin);
@@ -60,65 +64,54 @@ export class PathComparison {
    */
   ignoredVariantsOf(origin: ErrorOrigin, isForProducer: boolean, receipt?: Receipt): bigint {
     const reached = this.effects.afterFailureOf(origin);
-    const variantsWhere = (test: (effect: FailureEffect) => boolean): bigint =>
-      reached.reduce((all, { effect, mask }) => (test(effect) ? all | mask : all), 0n);
 
-    // A rethrow does not take back what `finally { await markSent(row); }` has written. But whoever gets the
-    // error may still have the source of `finally { await unlink(upload); }`.
-    const isFinal = receipt?.mayBeOwnWork === false;
-    const heeded = variantsWhere(
-      (effect) =>
-        this.#isOwn(origin, effect) && !(effect.isFlag && isForProducer) && !(effect.isExit && isFinal),
-    );
-    let ignored = origin.mask & ~heeded;
-    for (const { site, key, isExit } of this.effects.afterCommitOf(origin).values()) {
-      if (!isExit) {
-        ignored &= variantsWhere(
-          (effect) => effect.key === key || (site !== undefined && effect.site === site),
-        );
-      }
+    /** Whether an effect that only one of the two paths has shows that the failure is heeded. */
+    function counts({ isExit, isFlag, isUnrelated }: FailureEffect): boolean {
+      if (!receipt) return !(isFlag && isForProducer);
+      // A rethrow does not take back what `finally { await markSent(row); }` has written. But whoever gets
+      // the error may still have the source of `finally { await unlink(upload); }`.
+      return isExit ? receipt.mayBeOwnWork : !isUnrelated;
+    }
+
+    const heeded = reached.filter(({ effect }) => counts(effect) && this.#isOwn(origin, effect));
+    let ignored = origin.mask & ~variantsOf(heeded);
+    // The next iteration's `sqs.send(receive)` has the key of a skipped `sqs.send(deletion)`.
+    const byKey = Map.groupBy(reached, ({ effect }) => (effect.isInNextIteration ? undefined : effect.key));
+    const bySite = Map.groupBy(reached, ({ effect }) => effect.site);
+    for (const effect of this.effects.afterCommitOf(origin).values()) {
+      if (effect.isExit || !counts(effect)) continue;
+      ignored &= variantsOf(byKey.get(effect.key)) | variantsOf(effect.site && bySite.get(effect.site));
     }
     return ignored;
   }
 
-  /** Whether the entry point does something with the source of the records, besides its receipts. */
-  #hasOtherWorkOnSource(origin: ErrorOrigin, only?: 'deliveries'): boolean {
-    const afterCommit = [...this.effects.afterCommitOf(origin).values()];
-    const isReceipt = (work: Site): boolean =>
-      afterCommit.some(({ receipt }) => receipt?.site && isWithin(work, receipt.site));
-    return !this.effects.otherWork.onSourcesOf(beginOf(origin), only).every(isReceipt);
+  /** The calls after the commit of the failed transaction that look like receipts. */
+  allReceiptsOf(origin: ErrorOrigin): Receipt[] {
+    return [...this.effects.afterCommitOf(origin).values()].flatMap(({ receipt }) => receipt ?? []);
   }
 
-  /** Whether a receipt is for the records, and not for the other work of the entry point. */
-  #isForRecords(origin: ErrorOrigin, { kind, isForwarded, needsSoleEffect }: Receipt): boolean {
-    if (needsSoleEffect && this.effects.otherWork.hasEffectBeside(beginOf(origin))) return false;
-    if (kind === 'response' || kind === 'job' || kind === 'callback') {
-      return !this.effects.otherWork.existsBeside(beginOf(origin));
-    }
-    // `publish(row); markSent(row)` outweighs an update of the row, but not `sendMail(row)`.
-    return !this.#hasOtherWorkOnSource(origin, isForwarded ? 'deliveries' : undefined);
-  }
-
-  /** The receipts that follow the commit of the failed transaction. */
+  /** Those of them that are for the records, and not for the other work of the entry point. */
   receiptsOf(origin: ErrorOrigin): Receipt[] {
-    return [...this.effects.afterCommitOf(origin).values()]
-      .flatMap(({ receipt }) => receipt ?? [])
-      .filter((receipt) => this.#isForRecords(origin, receipt));
+    return this.effects.otherWork.receiptsForRecords(this.allReceiptsOf(origin), beginOf(origin));
   }
 
-  /** The receipts after a commit that a call or an exit after the failure repeats, with their sites there. */
+  /** The receipts after a commit that a call after the failure repeats, with their sites there. */
   repeatedReceiptsOf(origin: ErrorOrigin): Receipt[] {
     const afterCommit = this.effects.afterCommitOf(origin);
+    const receipts = new Set(this.receiptsOf(origin));
     return this.effects.afterFailureOf(origin).flatMap(({ effect: { exactKey, site } }) => {
       const receipt = afterCommit.get(exactKey)?.receipt;
-      return receipt && this.#isForRecords(origin, receipt) ? { ...receipt, site } : [];
+      return site && receipt && receipts.has(receipt) ? { ...receipt, site } : [];
     });
   }
 
   /** Whether a loop exists to publish its elements: the records forward them, or nothing else gets them. */
   isPurposeOfLoop(origin: ErrorOrigin): boolean {
+    const { sources, otherWork } = this.effects;
+    const begin = beginOf(origin);
     return (
-      this.effects.sources.forwardedBy(beginOf(origin)).length > 0 || !this.#hasOtherWorkOnSource(origin)
+      sources.forwardedBy(begin).length > 0 ||
+      otherWork.besides(this.allReceiptsOf(origin), begin).length === 0
     );
   }
 }

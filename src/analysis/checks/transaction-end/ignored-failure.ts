@@ -1,115 +1,95 @@
 /*
- * Rule: require-transaction-end
+ * Rule: no-ignored-failure
  *
- * Reports a handler that discards a failed transaction, after which the program gives a receipt for its
- * records as it does after a commit. records/path-comparison.ts compares the two paths, and
- * records/receipts.ts says what a receipt is.
+ * Reports a handler that drops a failed transaction, after which the program does what it does after a
+ * commit. records/path-comparison.ts compares the two paths.
  *
  * Reported:
  *   try { await transact(record); } catch { producer = await connectProducer(); }
- *   await markSent(record);
  * Accepted:
  *   try { await transact(record); } catch (error) { producer = await connectProducer(); throw error; }
- *   await markSent(record);
  */
-import { DoubtReason } from '../../domain/doubts.ts';
-import { has, Status, type ErrorOrigin, type ErrorRecord } from '../../domain/errors.ts';
-import { encloses, isWithin, type Site } from '../../domain/sites.ts';
-import type { State } from '../../domain/state.ts';
-import type { Interpreter } from '../../engine/interpreter.ts';
-import { instructionsOf, isUnused } from '../../ir/uses.ts';
-import { certainOrigins, reportError, type Check } from '../check.ts';
+import { has, Status } from '../../domain/errors.ts';
+import type { Site } from '../../domain/sites.ts';
+import { isSubset, without } from '../../domain/variants.ts';
+import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import { isInspected, isReturnedAtOnce } from '../../ir/uses.ts';
+import { hasLeftRecordsBehind } from '../../kafka/records/record-changes.ts';
+import { reportError, type Check } from '../check.ts';
+import { isCallThat } from '../queries/code-at.ts';
 import { soleError } from '../queries/sole-error.ts';
-import { silenceReasonAt } from '../silence-reason.ts';
-
-/** A call or an exit after a failure. It may turn out to be a receipt. */
-interface Suspect {
-  readonly error: ErrorRecord;
-  readonly origin: ErrorOrigin;
-  /** Undefined for the end of the entry point. */
-  readonly site: Site | undefined;
-  /** The transaction is aborted, or its producer is closed or replaced. */
-  readonly isDiscarded: boolean;
-}
-
-const OPERATIONS_WITH_RECORDS = ['begin', 'send', 'sendOffsets', 'commit'];
-
-/** Whether the program gets to a site without waiting for a handler, as after `void publish(event)`. */
-function isLeftRunning(
-  { project }: Interpreter,
-  state: State,
-  handler: Site,
-  site: Site | undefined,
-): boolean {
-  const isDropped = ({ at }: Site): boolean => {
-    const fn = project.moduleOf(at.file)?.functions.findLast((outer) => encloses(outer.at, at));
-    const call = fn && instructionsOf([fn], 'call').find((code) => code.at === at);
-    return !!call && !call.isAwaited && (call.isDiscarded === true || isUnused(call, fn));
-  };
-  const isPending = (call: Site): boolean => state.pending.some((pending) => pending.site === call);
-  return handler.chain
-    .filter((call) => !site || !isWithin(site, call))
-    .some((call) => isDropped(call) || isPending(call));
-}
+import { beginOf } from '../records/recorded-effects.ts';
+import { droppedFailuresOf, type DroppedFailure } from './dropped-failures.ts';
 
 export const ignoredFailure: Check = (context) => {
-  const { interpreter, fates, records } = context;
-  const suspects: Suspect[] = [];
+  const { interpreter, records } = context;
+  /** The failures after which the entry point returns. */
+  const atReturn: DroppedFailure[] = [];
+  /** Those after which a loop goes on to other records. It may never return. */
+  const inLoop: DroppedFailure[] = [];
+  /** The transactions that begin again after their own commit. */
+  const repeated = new Set<Site>();
+  /** Those that commit the offsets of a poll loop, which `require-rewind-after-abort` judges. */
+  const polled = new Set<Site | undefined>();
 
-  function noteSuspects(state: State, site: Site | undefined): void {
-    const error = soleError(state);
-    if (!error?.table || !OPERATIONS_WITH_RECORDS.includes(error.table.operation)) return;
-    if (has(error, Status.Restarted) || fates.isStopping(state)) return;
-    // A call in the next iteration is for other records.
-    if (site && error.loop && isWithin(site, error.loop)) return;
+  /** A loop that shuts down between two attempts has dropped nothing, unlike one whose attempts run out. */
+  const isRetried = ({ error, origin }: DroppedFailure): boolean =>
+    !has(error, Status.Counted) && records.isAlwaysSentAgain(origin);
 
-    const session = state.sessionOf(error.producer);
-    // `no-commit-after-failed-send` reports a commit after the failure.
-    if (session?.phase === 'committed') return;
-    const isDiscarded = session?.phase === 'aborted' || has(error, Status.ClosedOrReplaced);
-    for (const origin of certainOrigins(error, error.table.raised, DoubtReason.LateExit)) {
-      if (origin.handler && !isLeftRunning(interpreter, state, origin.handler, site)) {
-        suspects.push({ error, origin, site, isDiscarded });
-      }
-    }
+  /**
+   * The caller learns of the failure in `if (!(await ship(row))) break;`. That is not enough if it goes on to
+   * a response, or if a framework takes its return for a success.
+   */
+  function isStatusHeeded({ error, origin, handler, entry }: DroppedFailure): boolean {
+    if (!has(error, Status.Returned) || behaviourOf(entry).ignoresThrow) return false;
+    const call = handler.chain.findLast((step) =>
+      isCallThat(interpreter, step, (code, fn) => !isReturnedAtOnce(code, fn)),
+    );
+    const afterCommit = [...records.effects.afterCommitOf(origin).values()];
+    return !!call && isCallThat(interpreter, call, isInspected) && afterCommit.every(({ isExit }) => isExit);
   }
 
-  function judge({ error, origin, site, isDiscarded }: Suspect): void {
-    const receipt = records.comparison.repeatedReceiptsOf(origin).find((other) => other.site === site);
-    // Each path has an end, so `explain` learns there that no receipt was found.
-    if (!receipt && site) return;
-    // Other checks report a transaction that stays open on a producer that is kept.
-    if (!isDiscarded && !fates.isReplacedLater(error, origin)) return;
+  /** A loop of attempts may compute the same records again, as with `await publish(await encode(row))`. */
+  const movesOn = ({ error, origin }: DroppedFailure): boolean =>
+    hasLeftRecordsBehind(interpreter, error, origin) ||
+    (repeated.has(beginOf(origin)) && !has(error, Status.Counted));
 
-    const mask = records.ignoredVariantsOf(error, origin, receipt);
-    const handler = origin.handler ?? origin.site;
-    reportError(
-      context,
-      { ...origin, mask },
-      {
-        kind: 'ignored-failure',
-        detail: 'confirmed',
-        site: handler,
-        related: site,
-        receipt,
-        unless() {
-          if (receipt) return mask === 0n && silenceReasonAt(site ?? handler, 'receipt');
-          const hasOtherReceipt = records.comparison.repeatedReceiptsOf(origin).length > 0;
-          return mask === 0n || hasOtherReceipt || silenceReasonAt(handler, 'no-receipt');
-        },
-      },
-    );
+  /** `db.transaction(async (trx) => publish(await takeRows(trx)))` keeps its rows if the callback throws. */
+  function isRolledBack({ origin, handler }: DroppedFailure): boolean {
+    const scope = records.effects.databaseScopeOf(origin.site);
+    return scope !== undefined && !handler.chain.includes(scope);
   }
 
   return {
-    calledUnknown(_callee, { state, site }) {
-      noteSuspects(state, site);
+    operation({ operation, state, site, session }) {
+      if (operation === 'sendOffsets' && !behaviourOf(interpreter.entry).repeats) polled.add(session.begin);
+      if (operation !== 'begin' || !state.isOnSuccessPath) return;
+      if (state.sessions.some(({ phase, begin }) => phase === 'committed' && begin === site)) {
+        repeated.add(site);
+      }
+    },
+    abandoned(state, error, errors) {
+      if (error.loop && errors.length === 1) inLoop.push(...droppedFailuresOf(context, state, error));
     },
     exit({ kind, state }) {
-      if (kind === 'return') noteSuspects(state, undefined);
+      const error = soleError(state);
+      if (kind !== 'return' || !error || has(error, Status.Restarted)) return;
+      atReturn.push(...droppedFailuresOf(context, state, error));
     },
     finish() {
-      for (const suspect of suspects) judge(suspect);
+      const failures = [...atReturn.filter((failure) => !isRetried(failure)), ...inLoop.filter(movesOn)];
+      /** For each failed call, the variants that are reported. The innermost handler is blamed. */
+      const reported = new Map<Site, bigint>();
+      for (const failure of failures.toSorted((a, b) => b.handler.chain.length - a.handler.chain.length)) {
+        const { error, origin, handler, isDiscarded } = failure;
+        const known = reported.get(origin.site) ?? 0n;
+        if (isSubset(origin.mask, known) || polled.has(beginOf(origin)) || !isDiscarded()) continue;
+        if (isRolledBack(failure) || isStatusHeeded(failure)) continue;
+        const mask = without(records.ignoredVariantsOf(error, origin), known);
+        if (mask === 0n) continue;
+        reported.set(origin.site, known | mask);
+        reportError(context, { ...origin, mask }, { kind: 'ignored-failure', site: handler });
+      }
     },
   };
 };

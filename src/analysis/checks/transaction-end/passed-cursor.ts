@@ -53,7 +53,7 @@ export const passedCursor: Check = (context) => {
         const sent = origin.payloads.flatMap(partsOf);
         const receipt = records.comparison
           .receiptsOf(origin)
-          .find(({ cursorOf, site }) => cursorOf && sent.includes(cursorOf) && site && isWithin(site, loop));
+          .find(({ cursorOf, site }) => cursorOf && sent.includes(cursorOf) && isWithin(site, loop));
         if (!receipt || !hasLeftRecordsBehind(interpreter, error, origin)) continue;
         state.marks |= HAS_SKIPPED;
         suspects.push({ error, origin, receipt });
@@ -65,11 +65,11 @@ export const passedCursor: Check = (context) => {
     finish() {
       for (const { error, origin, receipt } of suspects) {
         if (!origin.handler || !laterCalls.has(receipt.site)) continue;
-        // ignored-failure.ts reports a loop that saves the position of the failed record itself.
+        // receipt-after-failure.ts reports a loop that saves the position of the failed record itself.
         if (records.comparison.repeatedReceiptsOf(origin).length > 0) continue;
         const store = records.comparison.ownEffectsOf(origin).find(({ getsRecords }) => getsRecords);
         reportError(context, origin, {
-          kind: 'ignored-failure',
+          kind: 'receipt',
           detail: 'passed',
           site: origin.handler,
           related: receipt.site,

@@ -11,9 +11,9 @@ import { readSource } from '../../project/file-system.ts';
 import type { Concern } from '../../result.ts';
 import { relevanceOf } from '../../selection/relevance.ts';
 import { functionsTestingErrors } from './error-tests.ts';
-import { withCaughtErrors, type CallerLayer } from './layers.ts';
+import type { CallerLayer } from './layers.ts';
 import { Obligation, OPEN_ENDED } from './obligations.ts';
-import { mayConfirmAfterRethrow, mayEndInReceipt, mayPrecedeReceipt } from './receipt-calls.ts';
+import { mayConfirmAfterRethrow, mayPrecedeReceipt } from './receipt-calls.ts';
 import { callsParameterOnce, mayBeRepeated, passesToUnknownCode } from './repeats.ts';
 import {
   callsAfter,
@@ -21,6 +21,8 @@ import {
   isLocalCall,
   isLogging,
   maySwallowErrors,
+  reactsToError,
+  returnsValue,
   type CallUse,
 } from './uses.ts';
 
@@ -93,13 +95,18 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
     return (obligations & Obligation.HandleErrors) !== 0 || layer.publisherBehind(use) !== undefined;
   }
 
-  /** Whether a receipt may follow, or a framework may take the end of the function for one. */
-  function mayBeConfirmed(use: CallUse, obligations: number): boolean {
-    const { call, fn } = use;
-    if (!use.passes && call.isDiscarded && !call.isAwaited) return false; // nothing waits for it
+  /** Whether the caller may drop a failure, or give a receipt after one. */
+  function mayBeTakenForCommit(use: CallUse, obligations: number): boolean {
+    if (obligations & Obligation.HandleErrors && goesOnAfterError(use)) {
+      // Most distant callers have a `catch`, and executing them all would double the work.
+      return layer.isNearPublisher(use) || !reactsToError(use);
+    }
+    if (!use.passes && use.call.isDiscarded && !use.call.isAwaited) return false; // nothing waits for it
     if (!layer.isNearPublisher(use)) return false;
-    if (withCaughtErrors(use, obligations) & Obligation.DoubtReturn) {
-      return mayPrecedeReceipt(use) || mayEndInReceipt(use, fn.decorators.length > 0);
+    if (obligations & Obligation.DoubtReturn) {
+      // A callee that returns no status has the warning in its own file.
+      const callees = layer.calleesOf(use);
+      return callees.length === 0 || callees.some(({ fn }) => returnsValue(fn)) || mayPrecedeReceipt(use);
     }
     return mayConfirmAfterRethrow(use) && mayPrecedeReceipt(use);
   }
@@ -116,7 +123,7 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
     if (obligations & Obligation.HandleErrors && mayTestError(use)) return 'error-test';
     if (mayDropFailure(use, obligations)) return 'await';
     const mayFollowFailure = obligations & (Obligation.HandleErrors | Obligation.DoubtReturn);
-    if (mayFollowFailure && mayBeConfirmed(use, obligations)) return 'receipt';
+    if (mayFollowFailure && mayBeTakenForCommit(use, obligations)) return 'receipt';
     // A script may publish before it has connected.
     return runs && fn.depth === 0 && layer.importsPublisher ? 'start-up' : undefined;
   }

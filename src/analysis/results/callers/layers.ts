@@ -28,7 +28,7 @@ export const layersOf = oncePer((publishers: Publishers) =>
 );
 
 /** Adds what a call leaves to the code after it, if a handler in its function may end a failure. */
-export const withCaughtErrors = (use: CallUse, obligations: number): number =>
+const withCaughtErrors = (use: CallUse, obligations: number): number =>
   obligations & Obligation.HandleErrors && goesOnAfterError(use)
     ? obligations | Obligation.DoubtReturn
     : obligations;

@@ -7,12 +7,10 @@ import { encloses } from '../../domain/sites.ts';
 import type { Call, IrFunction, Operand, Register } from '../../ir/instructions.ts';
 import { constantKeyOf } from '../../project/references.ts';
 import { assignedRegisterOf, operandsOf } from '../../ir/liveness.ts';
-import { allInstructionsOf, calleeNameOf } from '../../ir/uses.ts';
+import { allInstructionsOf } from '../../ir/uses.ts';
 import { looksLikeAlert } from '../../name-guesses/alerts.ts';
 import { looksLikeWaitOrQuery } from '../../name-guesses/recovery.ts';
-import { looksLikeCallback } from '../../name-guesses/clients.ts';
 import { confirmationNamedBy } from '../../name-guesses/receipts.ts';
-import { looksLikeResponse } from '../../name-guesses/responses.ts';
 import { callsAfter, callsIn, hasFinally, isLogging, type CallUse } from './uses.ts';
 
 /** A parameter's register, a variable of an enclosing function, or an instruction that gets new data. */
@@ -64,25 +62,13 @@ export function onlyPublishes(use: CallUse, uses: readonly CallUse[]): boolean {
   return passesCallersData(use) && !callsIn(use.fn.blocks).some(isOtherWork);
 }
 
-/** Whether a framework may call the function with the records, and take its end for a receipt. */
-export function mayEndInReceipt(use: CallUse, isRegistered: boolean): boolean {
-  const { fn } = use;
-  const receiver = fn.parent && callsIn(fn.parent.blocks).findLast(({ at }) => encloses(at, fn.at));
-  // `new Worker(name, handler)` and `app.post(path, handler)`, but not `rows.map(callback)`.
-  const isHandler = fn.name === undefined && (receiver?.args.length ?? 0) > 1;
-  return (isRegistered || isHandler) && passesCallersData(use);
-}
-
-/** Whether a later call may respond, call back, or get the source of the records. */
+/** Whether a later call may get the source of the records. */
 export function mayPrecedeReceipt(use: CallUse): boolean {
   const { call, fn } = use;
   const { args: published = [] } = sourcesOfCalls(fn).get(call) ?? {};
   return callsAfter(use).some((later) => {
     const isSameCall = later.path.join() === call.path.join() || encloses(later.at, call.at);
     if (isSameCall || isLogging(later)) return false;
-    if (looksLikeResponse(later.path) || looksLikeCallback(calleeNameOf(later))) {
-      return passesCallersData(use);
-    }
     if (!later.isDiscarded && !later.isAwaited) return false; // `return toResult(row)`
 
     const { args = [], receiver = [] } = sourcesOfCalls(fn).get(later) ?? {};

@@ -2,7 +2,15 @@
 import { reachableFrom } from '../../../support/work-list.ts';
 import { looksLikeLogging } from '../../name-guesses/logging.ts';
 import { encloses } from '../../domain/sites.ts';
-import type { Block, Call, Instruction, IrFunction, IrModule, Terminator } from '../../ir/instructions.ts';
+import {
+  isConstant,
+  type Block,
+  type Call,
+  type Instruction,
+  type IrFunction,
+  type IrModule,
+  type Terminator,
+} from '../../ir/instructions.ts';
 import { successorsOf } from '../../ir/liveness.ts';
 import {
   allInstructionsOf,
@@ -71,6 +79,12 @@ export const readsResult = ({ call, fn }: CallUse): boolean =>
   !isUnused(call, fn) &&
   (!isCallersOutcome(call, fn) || chainedTo(call, fn)?.path.at(-1) === 'then');
 
+const givesValue = ({ terminator: end }: Block): boolean =>
+  end.op === 'return' && !(isConstant(end.value) && end.value.constant === undefined);
+
+/** Whether a function may return something, such as a status. */
+export const returnsValue = ({ blocks }: IrFunction): boolean => blocks.some(givesValue);
+
 /** The call of `then` or `catch` on a call's result. */
 const chainedTo = (call: Call, fn: IrFunction): Call | undefined =>
   instructionsOf([fn], 'call').find(
@@ -101,6 +115,13 @@ export function hidesErrors({ call, block, fn }: CallUse, { functions }: IrModul
 /** The blocks that start the `catch` and `finally` clauses around a block. */
 const handlersAround = (block: Block): Block[] =>
   [...reachableFrom([block], ({ handler }) => (handler ? [handler] : []))].slice(1);
+
+/** Whether the `catch` clause around a call does more than log, as in `catch { return failure(500); }`. */
+export function reactsToError({ block, fn }: CallUse): boolean {
+  const afterSuccess = reachableFrom([block], successorsOf);
+  const handling = reachableFrom(block.handler ? [block.handler] : [], successorsOf).difference(afterSuccess);
+  return handling.values().some((next) => !onlyLogs(next, fn) || givesValue(next));
+}
 
 /** Whether a `finally` clause runs after a call has failed. */
 export const hasFinally = ({ block }: CallUse): boolean =>

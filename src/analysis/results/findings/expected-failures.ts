@@ -14,7 +14,7 @@ const isSameHandling = (a: Finding, b: Finding): boolean =>
 
 /** Sets {@link Finding.describedAs} if the handler has the same mistake after a more expected failure. */
 function withExpectedFailure(finding: Finding, all: readonly Finding[]): Finding {
-  if (finding.kind !== 'swallowed' && finding.kind !== 'ignored-failure') return finding;
+  if (!['swallowed', 'receipt', 'ignored-failure'].includes(finding.kind)) return finding;
 
   const alike = all.filter((other) => isSameHandling(other, finding));
   for (const operation of EXPECTED_TO_FAIL) {

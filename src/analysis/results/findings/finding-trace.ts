@@ -164,7 +164,8 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
       [related, `this handler ${action}`],
     ];
   }
-  if (kind === 'ignored-failure') {
+  if (detail === 'early') return [[site, action], ...failure];
+  if (kind === 'receipt') {
     const receipt =
       detail === 'passed'
         ? 'this saves the position of a later record'

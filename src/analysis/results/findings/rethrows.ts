@@ -64,6 +64,12 @@ function isPollLoop(loop: TSESTree.Node): boolean {
   );
 }
 
+/** The loops around a node in its function, from the innermost. */
+function loopsAround(node: TSESTree.Node): TSESTree.Node[] {
+  const loop = enclosingLoop(node);
+  return loop ? [loop, ...loopsAround(loop)] : [];
+}
+
 /** See {@link Finding.endedByRethrow}. */
 export function endedByRethrow(
   { kind, origin, site }: CheckReport,
@@ -89,9 +95,9 @@ export function endedByRethrow(
       .some((call) => contains(loop, call));
 
   for (const node of handler.chain.toReversed().flatMap(({ at }) => nodes.get(at) ?? [])) {
-    const loop = enclosingLoop(throwerAt(node));
+    const loop = loopsAround(throwerAt(node)).find(mustGoOn);
     const outer = handlerOf(throwerAt(node));
-    if (loop && mustGoOn(loop) && !(outer && contains(loop, outer))) {
+    if (loop && !(outer && contains(loop, outer))) {
       return node === nodes.get(handler.at) ? 'own-loop' : 'outer-loop';
     }
     if (outer) return undefined;
@@ -107,12 +113,11 @@ export function isInRoute(handler: Site, { repeated }: Run): boolean {
 
 /** The receipt of a report, and whether the handler can skip it by itself. */
 export function receiptOf({ receipt, origin }: CheckReport): ReceiptOfFinding | undefined {
+  if (!receipt) return undefined;
   const handler = origin?.handler;
-  if (!receipt || !handler) return undefined;
-  // The code that leads to the handler, in the function that goes on to the receipt.
-  const step = receipt.site ? divergence(receipt.site, handler) : handler.chain[0];
-  const isInCaller = !step || !encloses(step.at, userSite(handler).at);
-  return { kind: receipt.kind, name: receipt.name ?? '', isInCaller };
+  // `divergence` gives the code that leads to the handler, in the function that goes on to the receipt.
+  const isInCaller = !!handler && !encloses(divergence(receipt.site, handler).at, userSite(handler).at);
+  return { kind: receipt.kind, name: receipt.name, isInCaller };
 }
 
 /**

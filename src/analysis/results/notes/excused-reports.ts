@@ -197,12 +197,28 @@ function lacksSecondCaller({ needsImporter, site }: CheckReport, context: Contex
     .some(({ kind, at }) => kind === 'blocked' && at === blocker);
 }
 
+/**
+ * Whether an importer gets an error for the handler that this file only gets a warning for:
+ *
+ *   export const ship = (row) => publish(row).catch(console.error); // publisher.js
+ *   await ship(row); await markSent(row);                           // relay.js
+ */
+function isReportedByImporter(report: CheckReport, context: Context): boolean {
+  if (report.kind !== 'ignored-failure' || isCalledByFramework(report, context)) return false;
+  const handler = savedLineAt(report.site, context);
+  return context
+    .importers()
+    .footprints.flatMap(({ reports }) => reports)
+    .some(({ kind, at }) => kind === 'receipt' && at === handler);
+}
+
 export function withoutExcusedReports(run: Run, linted: ExaminedFile): Run {
   const context = { run, linted, importers: lazy(() => nearestImportersOf(linted, new Map())) };
   const swallowing = run.reports.filter((report) => isSwallowingExcused(report, context));
   const blocking = run.reports.filter((report) => lacksSecondCaller(report, context));
   const isExcused = (report: CheckReport): boolean =>
     swallowing.includes(report) ||
+    isReportedByImporter(report, context) ||
     isTransactionEnded(report, context) ||
     isFailedAbortHandled(report, context) ||
     isClosedProducerUnused(report, context) ||

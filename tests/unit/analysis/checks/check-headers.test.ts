@@ -87,6 +87,10 @@ const WITHOUT_REUSE = {
   },
 };
 
+/** The tests' default leaves out `no-ignored-failure`. */
+const presetFor = (rules: readonly string[]) =>
+  rules.includes('no-ignored-failure') ? plugin.configs.recommended : undefined;
+
 const HEADER = /^\/\*\nRules?: (.+)\n[^]*?\nReported,? ?(.*):\n([^]+?)\nAccepted:\n([^]+?)\n \*\//;
 
 // The other files of these folders only answer questions for the checks.
@@ -105,7 +109,7 @@ it.each(checks)('$name shows what its rule reports and accepts', ({ text }) => {
         'app.js': CONTEXTS[context]?.(example) ?? '',
         ...(context === 'with the runner' && { 'runner.ts': runnerSource('kafkajs') }),
       },
-      context.endsWith('off') ? WITHOUT_REUSE : undefined,
+      context.endsWith('off') ? WITHOUT_REUSE : presetFor(rules),
     ).lint('app.js');
     expect(found.join()).not.toContain('Parsing error');
     return rules.filter((rule) => found.includes(rule));

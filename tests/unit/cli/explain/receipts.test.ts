@@ -19,16 +19,15 @@ it.each([
   [
     'await db.saveForRetry(row);',
     'await db.markSent(row);',
-    'a.js:16  require-transaction-end: `db.markSent` is a receipt for the records, but the failure has effects that a commit does not have',
+    'a.js:16  require-transaction-end: `db.markSent` is a receipt for the records, but only the failure leads to code that gets them or the error',
   ],
   [
     'console.error(error);',
     'await db.refresh(row);',
-    'a.js:15  require-transaction-end: this drops the failure, but no receipt for its records was found after it',
+    'a.js:15:31  no-ignored-failure: This handler drops errors from `commit()` (line 8)',
   ],
 ])('says what it took for a receipt after `%s` and `%s`', async (handler, next, text) => {
   const { out } = await invoked(['explain', 'a.js'], project({ 'a.js': relay(handler, next) }));
 
   expect(out).toContain(text);
-  expect(out.includes('no receipt')).toBe(text.includes('no receipt'));
 });

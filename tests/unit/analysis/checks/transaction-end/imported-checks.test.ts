@@ -1,8 +1,11 @@
+// What the imported functions of a route do changes no verdict on its ignored failure.
+
 import { describe, expect, it } from 'vitest';
+import plugin from '../../../../../src/index.ts';
 import { TestProject } from '../../../../harness/linted-project.ts';
 import { QUEUED_PUBLISHER } from '../../../../harness/publisher-program.ts';
 
-const RULE = 'require-transaction-end';
+const RULE = 'no-ignored-failure';
 const IMPORTS = `import assert from 'node:assert'; import crypto from 'node:crypto';
 import { createError, db, jwt, knex, logger, requests, User } from 'acme';`;
 const BUS = `${QUEUED_PUBLISHER}\nexport { publish };`;
@@ -13,17 +16,20 @@ const AWAITED = 'await step(req.user);';
 const TESTED = 'if (!(await step(req.user))) return res.sendStatus(403);';
 
 function rulesWith(use: string, body: string, declarations = ''): string[] {
-  const project = new TestProject({
-    'bus.js': BUS,
-    'step.js': `${IMPORTS} ${declarations}
+  const project = new TestProject(
+    {
+      'bus.js': BUS,
+      'step.js': `${IMPORTS} ${declarations}
 export ${use === CALLED ? '' : 'async'} function step(user) { ${body} }`,
-    'route.js': `import { publish } from './bus.js'; import { step } from './step.js';
+      'route.js': `import { publish } from './bus.js'; import { step } from './step.js';
 export async function cancel(req, res) { ${use} ${LOGGED} res.sendStatus(202); }`,
-  });
+    },
+    plugin.configs.recommended,
+  );
   return project.lint('route.js');
 }
 
-describe('a lost command is reported', () => {
+describe('a lost command gets the warning', () => {
   it.each([
     [CALLED, "if (!user?.roles.includes('admin')) throw new Error('no');"],
     [CALLED, "if (!user.admin) { logger.warn('no'); const e = createError(); e.status = 403; throw e; }"],
@@ -43,21 +49,18 @@ describe('a lost command is reported', () => {
     expect(rulesWith(use, body)).toEqual([RULE]);
   });
 
-  // knownMiss: an awaited statement is taken for work, and its function is not read.
-  it.fails.each([
+  it.each([
     'if (!(await User.findById(user.id))) throw createError(403);',
     'try { jwt.verify(user.token); } catch { throw createError(401); }',
   ])('after an awaited check that throws: %s', (body) => {
     expect(rulesWith(AWAITED, body)).toEqual([RULE]);
   });
 
-  // knownMiss: the package's function may do the route's work, and return whether it has succeeded.
-  it.fails("after a check that returns a package's answer", () => {
+  it("after a check that returns a package's answer", () => {
     expect(rulesWith(TESTED, "return db.variation('cancel', user);")).toEqual([RULE]);
   });
 
-  // knownMiss: any `fetch` counts as work, and so do a stored list and a step with a writing verb.
-  it.fails.each([
+  it.each([
     [TESTED, 'return (await fetch(user.url)).ok;'],
     [TESTED, "return db.createQueryBuilder('u').addSelect('u.role').getOne();"],
     [CALLED, 'db.hits.set(user.id, [...db.hits.get(user.id), Date.now()]);'],
@@ -85,7 +88,7 @@ const mayCancel = (user) => user.roles.includes('admin');`;
   });
 });
 
-describe('a best-effort event is accepted', () => {
+describe('a best-effort event gets the warning', () => {
   it.each([
     [AWAITED, "if (!(await db.query('UPDATE orders SET open = 0')).rowCount) throw createError(404);"],
     [AWAITED, "return knex('orders').insert(user).returning('*').first();"],
@@ -100,66 +103,66 @@ describe('a best-effort event is accepted', () => {
     [CALLED, 'db.isPaused = true;'],
     [CALLED, 'setTimeout(() => db.cancel(user), 5);'],
   ])('after imported work: %s %s', (use, body) => {
-    expect(rulesWith(use, body)).toEqual([]);
+    expect(rulesWith(use, body)).toEqual([RULE]);
   });
 
-  // knownFalse: without `await`, only a verb that is known to write tells work from a check.
-  it.fails('after a message on a socket', () => {
-    expect(rulesWith(CALLED, 'db.socket.send(user.id);')).toEqual([]);
+  it('after a message on a socket', () => {
+    expect(rulesWith(CALLED, 'db.socket.send(user.id);')).toEqual([RULE]);
   });
 
-  // knownFalse: one step with a reading name makes the whole chain a question.
-  it.fails('after a mail is sent through a getter', () => {
-    expect(rulesWith(TESTED, 'return db.getTransport().sendMail(user);')).toEqual([]);
+  it('after a mail is sent through a getter', () => {
+    expect(rulesWith(TESTED, 'return db.getTransport().sendMail(user);')).toEqual([RULE]);
   });
 
-  // knownFalse: `Object.assign` is not known to change its first argument.
-  it.fails('after settings are changed in memory', () => {
-    expect(rulesWith(CALLED, 'Object.assign(settings, user);', 'const settings = {};')).toEqual([]);
+  it('after settings are changed in memory', () => {
+    expect(rulesWith(CALLED, 'Object.assign(settings, user);', 'const settings = {};')).toEqual([RULE]);
   });
 
-  // knownFalse: this looks like a counter of requests.
-  it.fails('after a vote that is counted in memory', () => {
-    expect(rulesWith(CALLED, 'votes[user.choice]++;', 'const votes = {};')).toEqual([]);
+  it('after a vote that is counted in memory', () => {
+    expect(rulesWith(CALLED, 'votes[user.choice]++;', 'const votes = {};')).toEqual([RULE]);
   });
 
   it('after a check that calls the work', () => {
     const body = 'if (!user) throw createError(404); await cancel(user);';
 
-    expect(rulesWith(TESTED, body, 'const cancel = (user) => db.cancel(user.id);')).toEqual([]);
+    expect(rulesWith(TESTED, body, 'const cancel = (user) => db.cancel(user.id);')).toEqual([RULE]);
   });
 });
 
 it.each([
-  ['if (!user.admin) throw createError(403);', [RULE]],
-  ['if (!user.admin) throw createError(403); await this.orders.step(user);', []],
-])('reads the method of an imported class: %s', (body, rules) => {
-  const project = new TestProject({
-    'bus.js': BUS,
-    'access.js': `${IMPORTS}\nexport class Access { async step(user) { ${body} } }`,
-    'route.ts': `import { publish } from './bus.js'; import { Access } from './access.js';
+  'if (!user.admin) throw createError(403);',
+  'if (!user.admin) throw createError(403); await this.orders.step(user);',
+])('warns after the method of an imported class: %s', (body) => {
+  const project = new TestProject(
+    {
+      'bus.js': BUS,
+      'access.js': `${IMPORTS}\nexport class Access { async step(user) { ${body} } }`,
+      'route.ts': `import { publish } from './bus.js'; import { Access } from './access.js';
 export class Controller {
   constructor(private readonly access: Access) {}
   async cancel(req, res) { await this.access.step(req.user); ${LOGGED} res.sendStatus(202); }
 }`,
-  });
+    },
+    plugin.configs.recommended,
+  );
 
-  expect(project.lint('route.ts')).toEqual(rules);
+  expect(project.lint('route.ts')).toEqual([RULE]);
 });
 
 it.each([
-  ['if (!(await this.repository.findOneBy({ id: dto.id }))) throw createError(404);', [RULE]],
-  ['await this.repository.findOneByOrFail({ id: dto.id });', [RULE]],
-  ["if (!(await this.repository.createQueryBuilder('o').getOne())) throw createError(404);", [RULE]],
-  ['if ((await this.usage.forTenant(dto.tenant)) > 9) throw createError(429);', [RULE]],
-  ['const order = await this.repository.findOneBy({ id: dto.id }); this.ensureOpen(order);', [RULE]],
-  ['await this.repository.save(dto);', []],
-  ['return this.repository.workLog.create(dto);', []],
-])('reads the service that NestJS injects: %s', (body, rules) => {
-  const project = new TestProject({
-    'bus.js': BUS,
-    'orders.js': `${IMPORTS}\nexport class Orders { async step(dto) { ${body} } }`,
-    'route.ts': `import { Body, Controller, Post } from '@nestjs/common';
+  'if (!(await this.repository.findOneBy({ id: dto.id }))) throw createError(404);',
+  'await this.repository.findOneByOrFail({ id: dto.id });',
+  "if (!(await this.repository.createQueryBuilder('o').getOne())) throw createError(404);",
+  'if ((await this.usage.forTenant(dto.tenant)) > 9) throw createError(429);',
+  'const order = await this.repository.findOneBy({ id: dto.id }); this.ensureOpen(order);',
+  'await this.repository.save(dto);',
+  'return this.repository.workLog.create(dto);',
+])('warns after the service that NestJS injects: %s', (body) => {
+  const project = new TestProject(
+    {
+      'bus.js': BUS,
+      'orders.js': `${IMPORTS}\nexport class Orders { async step(dto) { ${body} } }`,
+      'route.ts': `import { Body, Controller, Post } from '@nestjs/common';
 import { publish } from './bus.js'; import { Orders } from './orders.js';
 @Controller() export class OrdersController {
   constructor(private readonly orders: Orders) {}
@@ -169,7 +172,9 @@ import { publish } from './bus.js'; import { Orders } from './orders.js';
     return { ok: true };
   }
 }`,
-  });
+    },
+    plugin.configs.recommended,
+  );
 
-  expect(project.lint('route.ts')).toEqual(rules);
+  expect(project.lint('route.ts')).toEqual([RULE]);
 });

@@ -96,7 +96,6 @@ it.each([
   ['returns the refused records', forEachRow('ids.push(row.id);'), 'return ids;'],
   ['filters out the refused records', 'rows = rows.filter((row) => !offer(row));', 'return rows;'],
   ['stores the refused record', forEachRow('await outbox.postpone(row);'), ''],
-  ['marks only the accepted records', forEachRow('continue;', 'await outbox.markSent(row.id);'), ''],
   ['flags only the accepted records', forEachRow('continue;', 'row.isSent = true;'), ''],
   [
     'sends the refused records last',
@@ -130,6 +129,12 @@ it.each([
   ],
 ])('accepts a loop that %s', (_, work, after) => {
   expect(lint(publishing(work, after), 'program.js')).toEqual([]);
+});
+
+it('accepts the refusals of a loop that marks only the accepted records, but not its early mark', () => {
+  const code = publishing(forEachRow('continue;', 'await outbox.markSent(row.id);'));
+
+  expect(lint(code, 'program.js')).toMatchObject([{ rule: 'require-transaction-end' }]);
 });
 
 it('asks for the same record again, and offers no fix', () => {

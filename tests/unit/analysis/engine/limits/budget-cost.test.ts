@@ -114,7 +114,7 @@ describe('a closed call', () => {
         await tx.commit();
       }`;
 
-    expect(kindsOf(analysed(text))).toEqual([]);
+    expect(kindsOf(analysed(text))).toEqual(['ignored-failure']);
   });
 });
 

@@ -49,7 +49,7 @@ describe.each(Object.entries(CALLERS))('a transaction in %s', (_, caller) => {
     const source = sourceOf(`${publisher()} ${caller}`);
     const { budget, findings, limits } = analyse(source);
 
-    expect([...findings, ...limits].map(({ kind }) => kind)).toEqual([]);
+    expect([...findings, ...limits].filter(({ kind }) => kind !== 'ignored-failure')).toEqual([]);
     expect(budget.spent).toBeLessThan(withCostlySteps(Infinity, () => analyse(source).budget.spent) * 0.75);
   });
 

@@ -114,7 +114,7 @@ describe('a caller is executed', () => {
       'dead-test',
       projectWith(
         'complete',
-        "try { await publish(order); } catch (error) { if (error.type === 'PRODUCER_FENCED') console.error(error); }",
+        "try { await publish(order); } catch (error) { if (error.type === 'PRODUCER_FENCED') console.error(error); return false; }",
       ),
     ],
     [
@@ -135,23 +135,25 @@ describe('a caller is executed', () => {
       ],
     ),
     [
-      'ignored-failure',
+      'receipt',
       projectWith('complete', 'try { await publish(order); } finally { await db.markSent(order); }'),
     ],
     [
-      'ignored-failure',
+      'receipt',
       projectWith(
         'complete',
         'try { await publish(order); } catch (error) { console.error(error); throw error; } finally { await db.update(order.id, { sent: true }); }',
       ),
     ],
     [
-      'ignored-failure',
+      'receipt',
       projectWith(
         'complete',
         'async function forward(row) { await publish(row); await db.saveCursor(row.id); } for (const row of await db.rows()) await forward(row).catch(console.error);',
       ),
     ],
+    ['ignored-failure', projectWith('complete', LOGGING)],
+    ['ignored-failure', projectWith('complete', `for (const line of order) ${LOGGING.replace('order', 'line')}`)],
     ['concurrent', projectWith('unlocked', OVERLAPPING)],
     ['swallowed', projectWith('keeping', LOGGING)],
   ])('for a finding of the kind %s (%#)', async (kind, files) => {
@@ -163,7 +165,7 @@ it('executes a caller whose loop moves a cursor under a key past a failed row', 
   const body = `async function forward(row) { await publish(row); await db.set('cursor', row.id); }
     for (const row of await db.rows()) await forward(row).catch(console.error);`;
 
-  expect((await compared(projectWith('complete', body))).findings).toEqual(['caller.js:3 ignored-failure']);
+  expect((await compared(projectWith('complete', body))).findings).toEqual(['caller.js:3 receipt']);
 });
 
 // knownMiss: no obligation says that an imported function saves a cursor, so the filter skips the loop.
@@ -175,7 +177,7 @@ it.fails(
     const body = 'for (const row of await db.rows()) await publish(row).catch(console.error);';
     const { findings } = await analysed(projectWith('complete', body, layer), true);
 
-    expect(findings).toEqual(['caller.js:2 ignored-failure']);
+    expect(findings).toEqual(['caller.js:2 receipt']);
   },
 );
 
@@ -183,7 +185,7 @@ it('executes a caller that repeats a call which hides its failure, and then conf
   const body = 'await again(async () => { await publish(order); await db.markSent(order); });';
   const { findings } = await compared(projectWith('complete', body, layerWith('console.error(error);')));
 
-  expect(findings).toEqual(['caller.js:2 ignored-failure', 'caller.js:2 replay']);
+  expect(findings).toEqual(['caller.js:2 receipt', 'caller.js:2 replay']);
 });
 
 it('executes a file that aborts for the publisher which imports it', async () => {
@@ -214,10 +216,15 @@ export async function recover(session: Session) {
 
 describe('a caller is skipped', () => {
   it.each([
-    ['that only logs', projectWith('complete', LOGGING)],
+    ['that passes the error on', projectWith('complete', 'await publish(order);')],
+    ['that goes through a list', projectWith('complete', 'for (const line of order) await publish(line);')],
     [
-      'that goes through a list',
-      projectWith('complete', `for (const line of order) ${LOGGING.replace('order', 'line')}`),
+      'that answers a failure of a layer with other work',
+      projectWith(
+        'complete',
+        'try { await publish(order); } catch { return false; }',
+        'export async function publish(order) { await save(order); await run(order); }',
+      ),
     ],
     ['whose wrapper does not retry', projectWith('complete', 'await timed(() => publish(order));')],
     ['whose publisher queues its calls', projectWith('complete', OVERLAPPING)],
@@ -232,7 +239,7 @@ describe('a caller is skipped', () => {
   });
 
   it('by the rules, but not by `map`, and `explain` says why', async () => {
-    const { root } = new TestProject(projectWith('complete', LOGGING));
+    const { root } = new TestProject(projectWith('complete', 'await publish(order);'));
 
     expect((await invoked(['explain', 'caller.js'], root)).out).toContain(
       'caller.js is not analysed, because the publishers that it may call recover by themselves',
@@ -241,7 +248,7 @@ describe('a caller is skipped', () => {
   });
 
   it('beside a function that is executed', async () => {
-    const files = projectWith('complete', `${RETRYING} }\nexport async function cancel(order) { ${LOGGING}`);
+    const files = projectWith('complete', `${RETRYING} }\nexport async function cancel(order) { await publish(order);`);
     const { out } = await invoked(['explain', 'caller.js'], new TestProject(files).root);
 
     expect(await compared(files)).toEqual({ findings: ['caller.js:2 replay'], skipped: ['caller.js:3'] });

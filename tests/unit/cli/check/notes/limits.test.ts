@@ -80,7 +80,9 @@ async function outcomeOf(files: Files): Promise<Outcome> {
   const notes = result.notes.map(
     ({ file, line, reason, message }) => `${file}:${line} ${reason}: ${message}`,
   );
-  return { code: result.code, reports: placesIn(result), notes };
+  // Some of these programs drop their failures, which has nothing to do with a limit.
+  const reports = placesIn(result).filter((place) => !place.endsWith('no-ignored-failure'));
+  return { code: result.code, reports, notes };
 }
 
 const reported = (report: string): Outcome => ({ code: 1, reports: [report], notes: [] });
