@@ -153,7 +153,10 @@ describe('a caller is executed', () => {
       ),
     ],
     ['ignored-failure', projectWith('complete', LOGGING)],
-    ['ignored-failure', projectWith('complete', `for (const line of order) ${LOGGING.replace('order', 'line')}`)],
+    [
+      'ignored-failure',
+      projectWith('complete', `for (const line of order) ${LOGGING.replace('order', 'line')}`),
+    ],
     ['concurrent', projectWith('unlocked', OVERLAPPING)],
     ['swallowed', projectWith('keeping', LOGGING)],
   ])('for a finding of the kind %s (%#)', async (kind, files) => {
@@ -248,7 +251,10 @@ describe('a caller is skipped', () => {
   });
 
   it('beside a function that is executed', async () => {
-    const files = projectWith('complete', `${RETRYING} }\nexport async function cancel(order) { await publish(order);`);
+    const files = projectWith(
+      'complete',
+      `${RETRYING} }\nexport async function cancel(order) { await publish(order);`,
+    );
     const { out } = await invoked(['explain', 'caller.js'], new TestProject(files).root);
 
     expect(await compared(files)).toEqual({ findings: ['caller.js:2 replay'], skipped: ['caller.js:3'] });

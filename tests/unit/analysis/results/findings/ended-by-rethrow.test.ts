@@ -29,6 +29,10 @@ it.each([
     'while (true) { try { await publish(await next()); } catch (error) { console.error(error); } }',
     'Try a timed-out commit 3 times',
   ],
+  [
+    'while (true) for (const row of await next()) await tryToPublish(row);',
+    'Throw the error to a new `catch` inside the loop',
+  ],
   ['for (;;) await tryToPublish(await next());', 'Throw the error to a new `catch` inside the loop'],
   [
     'export async function drain(rows) { while (rows.length) await tryToPublish(rows.pop()); }',

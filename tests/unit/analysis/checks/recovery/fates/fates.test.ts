@@ -289,7 +289,9 @@ describe('a failure stops the program', () => {
   it('a listener that the handler adds is executed', () => {
     // The producer is recovered, but the route responds as it does after a commit.
     expect(rulesFor(responding('() => process.exit(1)'))).toEqual([]);
-    expect(lint(responding('renew'), 'service.ts', 'recommended')).toMatchObject([{ rule: 'no-ignored-failure' }]);
+    expect(lint(responding('renew'), 'service.ts', 'recommended')).toMatchObject([
+      { rule: 'no-ignored-failure' },
+    ]);
     expect(rulesFor(responding("() => console.log('sent')"))).toEqual(SWALLOWED);
   });
 });
