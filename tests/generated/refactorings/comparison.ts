@@ -31,7 +31,7 @@ export const textAt = (file: string): string => readFileSync(path.join(folder, f
 
 export const programAt = (file: string): TSESLint.SourceCode => sourceOf(textAt(file), file);
 
-/** An ignored failure is left out: any unknown call that a change adds to its handler may keep the records. */
+/** An ignored failure is left out: an unknown call that is added to its handler may keep the records. */
 export const kindsIn = (source: TSESLint.SourceCode, context?: FileContext): string[] =>
   analysisOf(source, context)?.findings.flatMap(({ kind }) => (kind === 'ignored-failure' ? [] : kind)) ?? [];
 

@@ -99,7 +99,7 @@ export function isBookkeeping(value: Value): boolean {
   );
 }
 
-/** Whether a write is to a variable that selects the next input, as `since` does in `await changes(since)`. */
+/** Whether a written variable selects the next input, as `since` does in `await changes(since)`. */
 export function movesPosition(interpreter: Interpreter, site: Site, name: string): boolean {
   const fn = functionAt(interpreter, site);
   const loadsInput = ({ isAwaited, isDiscarded, at }: Call): boolean =>

@@ -170,8 +170,9 @@ function isFailedAbortHandled(report: CheckReport, context: Context): boolean {
  */
 function isClosedProducerUnused(report: CheckReport, context: Context): boolean {
   const isInSecondCall = entrySiteOf(report.site) !== entrySiteOf(report.call);
-  if (report.kind !== 'defunct-reuse' || !isInSecondCall || isCalledByFramework(report, context))
+  if (report.kind !== 'defunct-reuse' || !isInSecondCall || isCalledByFramework(report, context)) {
     return false;
+  }
   const { outermost } = failuresAfter(report, context);
   return (
     context.importers().isComplete &&
