@@ -15,6 +15,7 @@ async function publish(messages) { ${transaction()} }`;
 
 const timer = (setUp: string, inHandler: string, before = '', period = 60_000) => `${HEAD}
 ${setUp}
+/* eslint-disable kafka-transactions/no-ignored-failure -- the subject is the producer */
 setInterval(async () => {
   ${before}
   try { await publish([]); } catch (error) { ${inHandler} }
