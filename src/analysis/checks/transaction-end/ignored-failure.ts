@@ -17,9 +17,14 @@ import { isInspected, isReturnedAtOnce } from '../../ir/uses.ts';
 import { hasLeftRecordsBehind } from '../../kafka/records/record-changes.ts';
 import { reportError, type Check } from '../check.ts';
 import { isCallThat } from '../queries/code-at.ts';
+import { divergence } from '../queries/report-sites.ts';
 import { soleError } from '../queries/sole-error.ts';
 import { beginOf } from '../records/recorded-effects.ts';
 import { droppedFailuresOf, type DroppedFailure } from './dropped-failures.ts';
+
+/** The number of calls that a handler shares with the failed one. */
+const depthOf = ({ handler, origin }: DroppedFailure): number =>
+  divergence(handler, origin.site).chain.length;
 
 export const ignoredFailure: Check = (context) => {
   const { interpreter, records } = context;
@@ -80,7 +85,7 @@ export const ignoredFailure: Check = (context) => {
       const failures = [...atReturn.filter((failure) => !isRetried(failure)), ...inLoop.filter(movesOn)];
       /** For each failed call, the variants that are reported. The innermost handler is blamed. */
       const reported = new Map<Site, bigint>();
-      for (const failure of failures.toSorted((a, b) => b.handler.chain.length - a.handler.chain.length)) {
+      for (const failure of failures.toSorted((a, b) => depthOf(b) - depthOf(a))) {
         const { error, origin, handler, isDiscarded } = failure;
         const known = reported.get(origin.site) ?? 0n;
         if (isSubset(origin.mask, known) || polled.has(beginOf(origin)) || !isDiscarded()) continue;

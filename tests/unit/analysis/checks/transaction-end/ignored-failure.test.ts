@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import plugin from '../../../../../src/index.ts';
+import { lint } from '../../../../harness/lint.ts';
 import { TestProject } from '../../../../harness/linted-project.ts';
 import { QUEUED_PUBLISHER } from '../../../../harness/publisher-program.ts';
 import { HERE, twins } from '../../../../harness/twins.ts';
@@ -335,14 +336,6 @@ it.each([
     'a route that has responded before',
     "express().post('/', async (request, response) => { response.sendStatus(202); await publish(request.body).catch(console.error); });",
   ],
-  [
-    'a failure that is dropped before an unrelated error is logged',
-    `async function handle(row) {
-      try { await publish(row); } catch (error) { ${LOG} }
-      if (!(await db.open(row))) throw new Error('closed');
-    }
-    while (true) for (const row of await db.rows()) await handle(row).catch(console.error);`,
-  ],
 ])('warns once of %s', (_, code) => {
   expect(verdictOf(`${PRELUDE}\n${code}`)).toEqual([WARNING]);
 });
@@ -430,6 +423,17 @@ it.fails('accepts a timer that sets a flag to publish its state again', () => {
     }, 1000);`;
 
   expect(verdictOf(code)).toEqual([]);
+});
+
+it('blames the handler that drops the failure, and not one that logs a later error', () => {
+  const code = `${PRELUDE}
+    async function handle(row) {
+      try { await publish(row); } catch (error) { ${LOG} }
+      if (!(await db.open(row))) throw new Error('closed');
+    }
+    while (true) for (const row of await db.rows()) await handle(row).catch(console.error);`;
+
+  expect(lint(code, 'program.js', 'recommended')).toMatchObject([{ rule: WARNING, line: 16 }]);
 });
 
 it('leaves a poll loop that commits its offsets to the rule about rewinds', () => {
