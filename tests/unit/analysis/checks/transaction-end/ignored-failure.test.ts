@@ -32,7 +32,7 @@ while (true) { const row = await db.pop(); ${handled(handler)} }`;
     twins('a function that calls back with the error', callback, LOG, 'return callback(error);'),
     twins('a script that counts for its exit code', script, LOG, 'failures++;'),
     twins('an endless loop that stores the record', endless, LOG, 'await db.saveForRetry(row);'),
-  ])('is accepted as %s, and not if it only logs', (_, ignoring, heeding) => {
+  ])('is accepted as %s, and not if it only logs', (_, ignoring = '', heeding = '') => {
     expect([verdictOf(ignoring), verdictOf(heeding)]).toEqual([[WARNING], []]);
   });
 });
@@ -235,7 +235,7 @@ describe('whatever else a route or a job does', () => {
       "status(202).json({ state: 'queued' })",
       'download(req.params.id)',
     ),
-  ])('warns of %s, and of its twin', (_, first, second) => {
+  ])('warns of %s, and of its twin', (_, first = '', second = '') => {
     expect([verdictOf(first), verdictOf(second)]).toEqual([[WARNING], [WARNING]]);
   });
 

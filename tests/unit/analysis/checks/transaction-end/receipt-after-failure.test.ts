@@ -440,7 +440,7 @@ describe('records that may only describe their input', () => {
       'row.payload',
       EVENT,
     ),
-  ])('reports %s, and only warns of its twin', (_, confirmed, bestEffort) => {
+  ])('reports %s, and only warns of its twin', (_, confirmed = '', bestEffort = '') => {
     expect([verdictOf(confirmed), verdictOf(bestEffort)]).toEqual([[ERROR], [WARNING]]);
   });
 
@@ -460,7 +460,7 @@ describe('records that may only describe their input', () => {
       'row.payload',
       EVENT,
     ),
-  ])('only warns of %s, which is other work', (_, first, second) => {
+  ])('only warns of %s, which is other work', (_, first = '', second = '') => {
     expect([verdictOf(first), verdictOf(second)]).toEqual([[WARNING], [WARNING]]);
   });
 });

@@ -171,18 +171,14 @@ it('executes a caller whose loop moves a cursor under a key past a failed row', 
   expect((await compared(projectWith('complete', body))).findings).toEqual(['caller.js:3 receipt']);
 });
 
-// knownMiss: no obligation says that an imported function saves a cursor, so the filter skips the loop.
-it.fails(
-  'executes a loop that goes on after a failure, if an imported function saves the cursor',
-  async () => {
-    const layer = `import { db } from 'acme';
+it('executes a loop that goes on after a failure, if an imported function saves the cursor', async () => {
+  const layer = `import { db } from 'acme';
     export async function publish(row) { await run(row); await db.saveCursor(row.id); }`;
-    const body = 'for (const row of await db.rows()) await publish(row).catch(console.error);';
-    const { findings } = await analysed(projectWith('complete', body, layer), true);
+  const body = 'for (const row of await db.rows()) await publish(row).catch(console.error);';
+  const { findings } = await analysed(projectWith('complete', body, layer), true);
 
-    expect(findings).toEqual(['caller.js:2 receipt']);
-  },
-);
+  expect(findings).toEqual(['caller.js:2 receipt']);
+});
 
 it('executes a caller that repeats a call which hides its failure, and then confirms the records', async () => {
   const body = 'await again(async () => { await publish(order); await db.markSent(order); });';
