@@ -119,7 +119,7 @@ const INSTEAD_OF_RETHROW = {
   'own-loop': 'give up this attempt',
   'outer-loop': 'throw the error to a new `catch` inside the loop',
   server: 'make the route respond with an error',
-  worker: 'make the callback nack its message',
+  worker: 'make sure that failed records come again',
 } as const;
 
 /** The words for a rethrow, or for what to do where nothing would catch it. */

@@ -32,7 +32,7 @@ const mismatches = (labels: readonly Label[], reports: readonly Report[]): Recor
     .map(({ rule, line, message }) => `${rule} on line ${line}: ${message}`),
   // A begin may both overlap with another and get a broken producer.
   duplicated: reports
-    .filter(({ message }) => !/^The next call gets|is closed but kept/.test(message))
+    .filter(({ message }) => !/^The next call gets|is closed but kept|an abort is not enough/.test(message))
     .map(({ line, column }) => `${line}:${column}`)
     .filter((position, index, positions) => positions.indexOf(position) < index),
 });

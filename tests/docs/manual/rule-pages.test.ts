@@ -58,7 +58,7 @@ describe('each send in a correct example for kafkajs has one record, with a key 
   const KEYED = /messages: \[\{ key(?:, |: [\w.]+ \?\? )/;
   const ONE_PARAMETER = /messages: \[\w+\]/;
 
-  it.each(withExamples.filter((name) => name !== 'require-transaction-end'))('%s', (name) => {
+  it.each(withExamples)('%s', (name) => {
     const page = documentOf(name);
     const code = blocksUnder(page, 'Correct').map((block) => block.code);
     const sends = page.includes("from 'kafkajs'") ? (code.join().match(SEND) ?? []) : [];

@@ -26,6 +26,7 @@ export class AbortReactions {
   readonly #steps = new Map<Site | undefined, Map<Site, bigint>>();
   /** The alerts, and the steps that follow a successful abort too. */
   readonly #harmless = new Set<Site>();
+  readonly #alerts = new Set<Site>();
   /** For each abort, the unknown code that gets its error. */
   readonly #recipients = new Map<Site, Set<Site>>();
 
@@ -49,7 +50,9 @@ export class AbortReactions {
 
   readonly observer = {
     calledUnknown: (callee, call) => {
-      if (call.state.errors.some(isOfAbort) && onlyObserves(callee, call)) this.#harmless.add(call.site);
+      if (!call.state.errors.some(isOfAbort) || !onlyObserves(callee, call)) return;
+      this.#alerts.add(call.site);
+      this.#harmless.add(call.site);
     },
     replacing: this.#noteStep,
     // While the top level runs, its objects are not yet shared, so `health.isOk = false` is no step.
@@ -72,7 +75,7 @@ export class AbortReactions {
   /** Whether other code gets the error that a handler has caught, as with `return { error: abortError }`. */
   #isPassedOn({ abortError, exit }: Refusal, origin: ErrorOrigin): boolean {
     const recipients = [...(this.#recipients.get(origin.site) ?? [])];
-    const onlyAlerts = recipients.length > 0 && recipients.every((site) => this.#harmless.has(site));
+    const onlyAlerts = recipients.length > 0 && recipients.every((site) => this.#alerts.has(site));
     if (has(abortError, STORED) || (has(abortError, Status.Surfaced) && !onlyAlerts)) return true;
     // The error of a bare abort leaves the function, and that recovers nothing.
     if (!exit || !isGuarded(abortError)) return false;

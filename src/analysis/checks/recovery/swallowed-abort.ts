@@ -71,7 +71,8 @@ function goesOn({ interpreter, fates }: CheckContext, abortError: ErrorRecord, e
 function escalates({ fates }: CheckContext, { error, origin, exit }: Path, picked: Path): boolean {
   if (exit?.kind === 'throw' && picked.exit?.kind !== 'throw' && isPicked(picked.origin)) return true;
   // After `else await producer.close(); throw error`, unknown callers must recover, and may after any error.
-  const isLeftToCallers = exit?.kind === 'throw' && exit.entry.kind === 'exported';
+  const isLeftToCallers =
+    exit?.entry.kind === 'exported' && (exit.kind === 'throw' || has(error, Status.Surfaced));
   if (isLeftToCallers && fates.fateAtExit(exit, error) === 'closed') {
     return fates.isReplacedLater(error, origin);
   }

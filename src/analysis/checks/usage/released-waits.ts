@@ -135,7 +135,9 @@ export class ReleasedWaits {
     const { state, site, receiver } = call;
     // In `depots.map(async (depot) => { await query.toArray(); await publish(depot); })`, the next callback's
     // query follows a transaction too.
-    if (!state.sessions.some(({ begin, end }) => end && !(begin && isBefore(site, begin)))) return;
+    const isNextWait = (begin: Site | undefined): boolean =>
+      call.code?.isAwaited === true && !!begin && isBefore(site, begin);
+    if (!state.sessions.some(({ begin, end }) => end && !isNextWait(begin))) return;
     // The result of an `await` has the site of that wait.
     const awaits = [callee, receiver]
       .map(untyped)

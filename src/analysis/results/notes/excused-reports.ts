@@ -93,11 +93,13 @@ function isSwallowingExcused(report: CheckReport, context: Context): boolean {
 }
 
 /** Whether each importer calls a function, and none passes it on, as in `subscribe('orders', publish)`. */
-function isOnlyCalledByImporters({ entry }: FailureSummary, context: Context): boolean {
+function isOnlyCalledByImporters({ entry, hasUnknownCallers }: FailureSummary, context: Context): boolean {
   const { file, root, parser } = context.linted;
-  const name = context.run.project.linted.functions.find(({ at }) => at === entry)?.name;
-  if (name === undefined || root === undefined || mayHaveOutsideCallers(context)) return false;
-  return workspaceImportersOf(file, root).every((importer) => {
+  if (!hasUnknownCallers || root === undefined || mayHaveOutsideCallers(context)) return false;
+  const owner = entry.file === file ? context.run.project.linted : loadModule(entry.file, parser);
+  const name = owner?.functions.find(({ at }) => at.start === entry.start && at.end === entry.end)?.name;
+  if (name === undefined) return false;
+  return workspaceImportersOf(entry.file, root).every((importer) => {
     const module = loadModule(importer, parser);
     return module !== undefined && isOnlyCalledIn(module, name);
   });
@@ -121,18 +123,13 @@ function isTransactionEnded(report: CheckReport, context: Context): boolean {
     footprints,
     isOfTransaction(savedCommitsOf(report, context)),
   );
-  // An exported `save()` may leave it to its own callers. A route that calls `save()` has none.
-  const endsIt = (failure: FailureSummary): boolean =>
-    !failure.isLeftOpen || (failure.hasUnknownCallers && !outermost.includes(failure));
-  if (outermost.length === 0 || !failures.every(endsIt)) return false;
+  if (outermost.length === 0 || outermost.some(({ isLeftOpen }) => isLeftOpen)) return false;
 
-  // The file's own entry points must end it too, unless only those importers call them.
-  return footprintOf(context.run)
-    .failures.filter(isOfTransaction(commitLinesOf(report, context.run)))
-    .every(
-      (failure) =>
-        !failure.isLeftOpen || (failure.hasUnknownCallers && isOnlyCalledByImporters(failure, context)),
-    );
+  // The other entry points, in this file too, must recover themselves, unless only those importers call them.
+  const own = footprintOf(context.run).failures.filter(isOfTransaction(commitLinesOf(report, context.run)));
+  return [...own, ...failures].every(
+    (failure) => !failure.isLeftOpen || !failure.keeping || isOnlyCalledByImporters(failure, context),
+  );
 }
 
 /**

@@ -140,7 +140,10 @@ it("does not show that kafkajs's producer works after a failed send", () => {
 
   // After a failed commit, kafkajs refuses every abort, so the process exits.
   expect(reports).toMatchObject([
-    { rule: 'no-defunct-producer-reuse', message: expect.stringContaining('from `send()`') as string },
+    {
+      rule: 'no-defunct-producer-reuse',
+      message: expect.stringContaining('not enough if `send()`') as string,
+    },
   ]);
 });
 

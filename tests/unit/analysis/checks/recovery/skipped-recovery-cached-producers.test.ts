@@ -40,18 +40,11 @@ export class Publisher {
       `${CLOSE} if (${FENCED}) ${CLEAR}`,
       CLOSE + CLEAR,
     ),
-    twins('a promise that is cleared if fenced', promise, `if (${FENCED}) ${CLEAR} ${CLOSE}`, CLEAR + CLOSE),
     twins(
       'an entry of a map',
       (test) => map(`${CLOSE} ${test} this.byKey.delete(key);`),
       `if (${FENCED})`,
       '',
-    ),
-    twins(
-      'the same result on both paths',
-      (end) => field(`${CLOSE} if (${FENCED}) { ${CLEAR} ${end} } return 500;`),
-      '',
-      'return 503;',
     ),
     twins('a flag that is assigned a test', (value) => flag(`this.isStale = ${value};`), FENCED, 'true'),
     twins(
@@ -61,18 +54,37 @@ export class Publisher {
       '',
     ),
     twins(
-      'a throw on both paths',
-      (end) => field(`${CLOSE} if (${FENCED}) { ${CLEAR} ${end} }`),
-      '',
-      'return false;',
-    ),
-    twins(
       'no exit for the other errors',
       (other) => field(`${CLOSE} if (${FENCED}) ${CLEAR} ${other}`),
       '',
       'else process.exitCode = 1;',
     ),
   ]);
+
+  // The `connect()` is outside the `try`, so its rejected promise stays cached in both programs.
+  itTellsApart(
+    'require-application-recoverable-path',
+    [
+      twins(
+        'a promise that is cleared if fenced',
+        promise,
+        `if (${FENCED}) ${CLEAR} ${CLOSE}`,
+        CLEAR + CLOSE,
+      ),
+    ],
+    ['no-blocked-publisher'],
+  );
+
+  it.each([
+    ['the same result on both paths', '} return 500;', 'require-application-recoverable-path'],
+    ['another result on each path', 'return 503; } return 500;', 'require-application-recoverable-path'],
+    ['a throw on both paths', '}', 'require-application-recoverable-path'],
+    ['a throw on one path', 'return false; }', 'no-defunct-producer-reuse'],
+  ])('is reported if it is closed, and cleared only if fenced, with %s', (_, ending, rule) => {
+    const reports = lint(field(`${CLOSE} if (${FENCED}) { ${CLEAR} ${ending}`), 'program.ts');
+
+    expect(reports.map((report) => report.rule)).toEqual([rule]);
+  });
 
   it('reports the handler, and not the caller that gets its error as a value', () => {
     const project = new TestProject({

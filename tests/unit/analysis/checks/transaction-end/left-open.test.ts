@@ -68,10 +68,16 @@ describe('a transaction that an error of `produce()` leaves open', () => {
     'await publish(first); export default publish;',
     'await publish(first); export const save = (value) => publish(value);',
     'setInterval(() => publish(next()).catch(console.error), 1000);',
-    "process.on('unhandledRejection', console.error); setInterval(() => { void publish(next()); }, 1000);",
     'setInterval(() => publish(next()).catch((error) => { if (!error.isTxnRequiresAbort && error.code !== -184) process.exit(1); }), 1000);',
   ])('stays open with `%s`', (caller) => {
     expect(strictRulesIn(withCaller(caller))).toContain(OPEN);
+  });
+
+  it('gets only the report of the dropped promise that causes it', () => {
+    const caller =
+      "process.on('unhandledRejection', console.error); setInterval(() => { void publish(next()); }, 1000);";
+
+    expect(strictRulesIn(withCaller(caller))).toEqual(['no-floating-transaction-call']);
   });
 
   it('stays open if a service passes the error on, and only one of its users exits', () => {

@@ -41,9 +41,15 @@ export async function place(record) {
     expect(rulesIn(service('await'))).toContain('require-application-recoverable-path');
   });
 
-  it('may only register the callback if nothing awaits it', () => {
-    expect(rulesIn(service(''))).not.toContain('require-application-recoverable-path');
-    expect(rulesIn(service(''))).not.toContain('no-floating-transaction-call');
+  it('must be awaited', () => {
+    expect(rulesIn(service(''))).toEqual(['no-floating-transaction-call']);
+  });
+
+  it('may only register the callback if nothing awaits it, and its name is not that of a lock', () => {
+    const registering = service('').replace('lock.acquire', 'hooks.add').replace('{ lock }', '{ hooks }');
+
+    expect(rulesIn(registering)).not.toContain('require-application-recoverable-path');
+    expect(rulesIn(registering)).not.toContain('no-floating-transaction-call');
   });
 });
 

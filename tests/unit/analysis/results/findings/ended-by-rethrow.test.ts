@@ -42,7 +42,7 @@ it.each([
     `import amqp from 'amqplib';
     const channel = await (await amqp.connect(url)).createChannel();
     await channel.consume('orders', async (message) => { await tryToPublish(message.content); channel.ack(message); });`,
-    'Make the callback nack its message',
+    'Make sure that failed records come again',
   ],
 ])('asks for a rethrow only where it ends nothing: %s', (caller, step) => {
   expect(firstStepFor(caller)).toBe(step);
