@@ -85,9 +85,12 @@ export const earlyReceipt: Check = (context) => {
         // `catch (error) { await db.query('ROLLBACK'); throw error; }`
         if (records.comparison.ownEffectsOf(origin).some(({ isUnknownCall }) => isUnknownCall)) continue;
 
-        const all = [...early, ...records.comparison.allReceiptsOf(origin)];
-        const receipt = otherWork.receiptsForRecords(all, begin).find((other) => early.includes(other));
-        if (!receipt) continue;
+        const later = records.comparison.allReceiptsOf(origin);
+        const receipt = otherWork
+          .receiptsForRecords([...early, ...later], begin)
+          .find((other) => early.includes(other));
+        // `outbox.update(row, 'COMMITTING')` is only a step on the way to `outbox.update(row, 'PUBLISHED')`.
+        if (!receipt || later.some(({ name }) => name === receipt.name)) continue;
         reportError(context, origin, { kind: 'receipt', detail: 'early', site: receipt.site, receipt });
       }
     },

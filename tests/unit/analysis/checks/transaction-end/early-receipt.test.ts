@@ -106,3 +106,13 @@ it.each<[string, Steps]>([
 it.fails('reports a receipt before the send', () => {
   expect(verdictOf(relay({ beforeSend: MARK }))).toEqual([ERROR]);
 });
+
+it('accepts a state on the way, if the same call writes the final one after the commit', () => {
+  const update = (state: string): string =>
+    `await db.outbox.updateMany({ where: { id: row.id }, data: { state: '${state}' } });`;
+
+  expect(numberedMessagesOf(relay({ beforeCommit: update('PUBLISHED') }))).toHaveLength(1);
+  expect(
+    numberedMessagesOf(relay({ beforeCommit: update('COMMITTING'), afterCommit: update('PUBLISHED') })),
+  ).toEqual([]);
+});
