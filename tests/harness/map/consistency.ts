@@ -50,8 +50,11 @@ export function expectConsistent(file: string, map: HandlingMap, reported: reado
     operations.flatMap(({ cells }) => cells.flatMap((cell) => cell.rows)),
   );
 
-  expect(reportsInCells(map), file).toEqual([...new Set(textsOf(true))].sort());
-  expect(map.others.map(spelled).sort(), file).toEqual(textsOf(false).sort());
+  // The tests' preset leaves this warning out.
+  const isInPreset = (text: string): boolean => !text.includes(' no-ignored-failure ');
+
+  expect(reportsInCells(map).filter(isInPreset), file).toEqual([...new Set(textsOf(true))].sort());
+  expect(map.others.map(spelled).filter(isInPreset).sort(), file).toEqual(textsOf(false).sort());
   expect(
     rows.filter(({ ways }) => ways.length === 0),
     file,
