@@ -188,16 +188,18 @@ function stepsOf(report: CheckReport, error: NamedError | undefined): TracePoint
 }
 
 /** Adds the abort of a reused producer. */
-function withAbort(failure: readonly TracePoint[], { abort }: CheckReport): readonly TracePoint[] {
+function withAbort(failure: readonly TracePoint[], { abort, origin }: CheckReport): readonly TracePoint[] {
   if (!abort) return failure;
   const step: TracePoint = [
     abort.site,
     abort.hasSucceeded ? 'the abort succeeds' : 'the abort fails with an error of its own',
   ];
-  // A step in an outer handler comes after the abort of an inner one.
-  const later = failure.findIndex(
-    ([site], index) => index > 0 && site && !isWithin(abort.site, site) && isBefore(abort.site, site),
-  );
+  // The error leaves a function, or reaches an outer handler, after the abort of an inner one.
+  const isLater = (site: Site): boolean =>
+    isWithin(abort.site, site)
+      ? abort.site.chain.includes(site) && origin?.site.chain.includes(site) === true
+      : isBefore(abort.site, site);
+  const later = failure.findIndex(([site], index) => index > 0 && site && isLater(site));
   return failure.toSpliced(later < 0 ? failure.length : later, 0, step);
 }
 

@@ -95,7 +95,7 @@ ${handlers}`;
     return reports[0]?.trace.map(({ line, message }) => `${line} ${message}`);
   };
 
-  it('has the test of an inner handler before the outer handler, and names the error of the message', async () => {
+  it('has the test of an inner handler before the outer handler, and the abort between them', async () => {
     expect(
       await stepsOf(`catch (error) {
   if (error.type === 'TOPIC_AUTHORIZATION_FAILED') process.exit(1);
@@ -104,9 +104,10 @@ ${handlers}`;
 source.on('data', (record) => send(record)
   .catch((error) => record.reject(error)));`),
     ).toEqual([
-      '5 the send fails with INVALID_PRODUCER_EPOCH',
+      '5 the send fails',
       '6 the error is caught here',
       '7 this test chooses the branch',
+      '8 the abort succeeds',
       '10 the error comes out of this call',
       '10 the error is caught here',
       '4 the next call begins on the same producer',
