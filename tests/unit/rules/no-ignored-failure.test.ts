@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import plugin from '../../../src/index.ts';
+import { kafkajs } from '../../harness/client-preludes.ts';
 import { invoked } from '../../harness/invoked.ts';
 import { messagesOf } from '../../harness/lint.ts';
 import { QUEUED_PUBLISHER } from '../../harness/publisher-program.ts';
@@ -36,6 +37,20 @@ it('gives way to the error for a receipt, unless that rule is off', () => {
     'kafka-transactions/require-transaction-end',
   ]);
   expect(messagesOf(code, 'a.js', { ...recommended, rules }).map(({ ruleId }) => ruleId)).toEqual([RULE]);
+});
+
+it('does not blame a handler that rethrows into a promise which `forEach` drops', () => {
+  const code = kafkajs(`
+    async function publish(record) {
+      const tx = await producer.transaction();
+      try { await tx.send(record); } catch (error) { await tx.abort().catch(console.warn); throw error; }
+      await tx.commit();
+    }
+    export function publishAll(records) { records.forEach(async (record) => { await publish(record); }); }`);
+  const rules = messagesOf(code, 'a.js', 'recommended').map(({ ruleId }) => ruleId);
+
+  expect(rules).toContain('kafka-transactions/no-floating-transaction-call');
+  expect(rules).not.toContain(RULE);
 });
 
 it('has a trace from the failure to the handler', async () => {

@@ -11,6 +11,7 @@
  */
 import { has, Status } from '../../domain/errors.ts';
 import type { Site } from '../../domain/sites.ts';
+import { isRejected } from '../../domain/values.ts';
 import { isSubset, without } from '../../domain/variants.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import { isInspected, isReturnedAtOnce } from '../../ir/uses.ts';
@@ -27,7 +28,7 @@ const depthOf = ({ handler, origin }: DroppedFailure): number =>
   divergence(handler, origin.site).chain.length;
 
 export const ignoredFailure: Check = (context) => {
-  const { interpreter, records } = context;
+  const { interpreter, records, fates } = context;
   /** The failures after which the entry point returns. */
   const atReturn: DroppedFailure[] = [];
   /** Those after which a loop goes on to other records. It may never return. */
@@ -79,6 +80,8 @@ export const ignoredFailure: Check = (context) => {
     exit({ kind, state }) {
       const error = soleError(state);
       if (kind !== 'return' || !error || has(error, Status.Restarted)) return;
+      // `rows.forEach(async (row) => await publish(row))` loses the error with a promise, not in a handler.
+      if (state.pending.some(({ promise }) => isRejected(promise))) return;
       atReturn.push(...droppedFailuresOf(context, state, error));
     },
     finish() {
@@ -89,7 +92,8 @@ export const ignoredFailure: Check = (context) => {
         const { error, origin, handler, isDiscarded } = failure;
         const known = reported.get(origin.site) ?? 0n;
         if (isSubset(origin.mask, known) || polled.has(beginOf(origin)) || !isDiscarded()) continue;
-        if (isRolledBack(failure) || isStatusHeeded(failure)) continue;
+        if (isRolledBack(failure) || isStatusHeeded(failure) || fates.unseenEffects.isSurfaced(origin))
+          continue;
         const mask = without(records.ignoredVariantsOf(error, origin), known);
         if (mask === 0n) continue;
         reported.set(origin.site, known | mask);

@@ -164,10 +164,15 @@ export class UnseenEffects {
     });
   }
 
+  /** Whether the failure leads to a call of a function that the setting `surface` lists. */
+  isSurfaced(origin: ErrorOrigin): boolean {
+    return this.#sitesAfter(origin).some((site) => this.#isListed(site));
+  }
+
   /** Whether the failure leads to a call that recovers according to its name, or to the settings. */
   isDeclaredRecovery(origin: ErrorOrigin): boolean {
     const recoveries = this.#calls.get('recovery');
-    return this.#sitesAfter(origin).some((site) => recoveries?.has(site) === true || this.#isListed(site));
+    return this.#sitesAfter(origin).some((site) => recoveries?.has(site)) || this.isSurfaced(origin);
   }
 
   /** Whether all that a failure leads to is a log, a metric, a response or an abort. */
