@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import plugin from '../../../src/index.ts';
 import { noConcurrentTransactions } from '../../../src/rules/no-concurrent-transactions.ts';
 import { confluent, kafkajs, platformatic, rdkafka } from '../../harness/client-preludes.ts';
-import { lint } from '../../harness/lint.ts';
+import { lint, messagesOf } from '../../harness/lint.ts';
 import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../../harness/linted-project.ts';
 import { RuleTester } from '../../harness/rule-tester.ts';
 
@@ -89,11 +90,6 @@ new RuleTester().run('no-concurrent-transactions', noConcurrentTransactions, {
       ),
     ]),
     reported(
-      'an async forEach',
-      PUBLISHERS.kafkajs + exported('records.forEach(async (record) => { await publish(record); });'),
-      'calls',
-    ),
-    reported(
       'an async map after a query, which all of its calls have passed',
       PUBLISHERS.kafkajs +
         exported('const rows = await records.load(); await Promise.all(rows.map((row) => publish(row)));'),
@@ -111,6 +107,21 @@ new RuleTester().run('no-concurrent-transactions', noConcurrentTransactions, {
       'partitions',
     ),
   ],
+});
+
+it('leaves an async `forEach` to `no-floating-transaction-call`, unless that rule is off', () => {
+  const code =
+    PUBLISHERS.kafkajs + exported('records.forEach(async (record) => { await publish(record); });');
+  const { strict } = plugin.configs;
+  const errorsWith = (rules) =>
+    messagesOf(code, 'a.js', { ...strict, rules: { ...strict.rules, ...rules } })
+      .filter(({ ruleId }) => /concurrent|floating/.test(ruleId))
+      .map(({ ruleId }) => ruleId.split('/')[1]);
+
+  expect(errorsWith({})).toEqual(['no-floating-transaction-call']);
+  expect(errorsWith({ 'kafka-transactions/no-floating-transaction-call': 'off' })).toEqual([
+    'no-concurrent-transactions',
+  ]);
 });
 
 new RuleTester().run('no-concurrent-transactions in an interval', noConcurrentTransactions, {

@@ -393,7 +393,7 @@ setInterval(async () => {
         {
           messageId: 'unhandled',
           message:
-            'Nothing awaits this callback, so an error from `transaction()` (line 3) becomes an unhandled rejection. Catch that error in the callback. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. Skip timer ticks during a run.',
+            'Nothing awaits this callback, so an error from `commit()` (line 4) becomes an unhandled rejection. Catch that error in the callback. After any error, even from the begin or the abort, replace the producer: disconnect it, ignoring errors, and create a new one when the next transaction starts. Skip timer ticks during a run.',
           line: 6,
           column: 13,
           endLine: 6,

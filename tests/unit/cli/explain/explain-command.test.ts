@@ -29,18 +29,16 @@ const explained = (text: string, target = 'orders.js', ...options: string[]): Pr
 
 describe('stops', () => {
   it('names the unknown code that receives an error', async () => {
-    expect(await explained(program('notify(error);'), 'orders.js:7')).toEqual({
+    expect(await explained(program('other(error);'), 'orders.js:7')).toEqual({
       code: 0,
       err: '',
       out: `orders.js:5  Transaction in \`publish\`
   Client: kafkajs (the producer is made at orders.js:3)
   Entry point: orders.js:4, a function whose callers are unknown, so it is not known to run again or to overlap
   Reports: none
-  Not reported:
-    orders.js:8  require-transaction-end: this drops the failure, but no receipt for its records was found after it
   Not followed further:
     orders.js:5  errors of send, commit: the producer is left unusable, and it is not known whether the callers use it again
-    orders.js:10  errors of send: passed to \`notify\`, which is unknown code
+    orders.js:10  errors of send: passed to \`other\`, which is unknown code
 
 Configuration: the defaults.
 `,

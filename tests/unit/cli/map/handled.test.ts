@@ -34,10 +34,16 @@ describe('a failed send that is aborted', () => {
     ['returns', 'return;'],
     ['only logs', 'console.error(error); return;'],
     ['goes on with the next batch', 'continue;'],
+    ['closes the producer and returns', 'await producer.disconnect(); return;'],
+    ['only stores the error', 'status.failure = error; return;'],
+  ])('is reported by `no-ignored-failure` if the handler %s', (_, handler) => {
+    expect(verdictOf(handler)).toBe('wrong');
+  });
+
+  it.each([
     ['calls unknown code without the error', 'batches.onFailure(); return;'],
     ['rethrows depending on unknown code', 'if (batches.isHarmless(error.code)) return; throw error;'],
     ['only resets a flag', 'status.isBusy = false; return;'],
-    ['closes the producer and returns', 'await producer.disconnect(); return;'],
   ])('is open if the handler %s', (_, handler) => {
     expect(verdictOf(handler)).toBe('open');
   });
@@ -46,8 +52,8 @@ describe('a failed send that is aborted', () => {
     expect(verdictOf('process.exitCode = 1; return;')).toBe('right');
   });
 
-  it('is handled if the handler stores the error', () => {
-    expect(verdictOf('status.failure = error; return;')).toBe('right');
+  it('is handled if the handler stores the error, and returns a status', () => {
+    expect(verdictOf('status.failure = error; return false;')).toBe('right');
   });
 
   it('is handled if the handler rethrows', () => {

@@ -73,7 +73,7 @@ describe('kafka-transactions map', () => {
     expect(out).toContain('src/lost.js:4\ntransaction begun in publish (kafkajs)\n');
     expect(out).toMatch(/│ send :6 +│.*✗ aborts :8 →/);
     expect(out).toContain('[1] src/lost.js:7:5 require-application-recoverable-path');
-    expect(out).toContain('1 transaction in 1 file, ✓ 12 handled, ✗ 1 wrong (1 report), ○ 4 open');
+    expect(out).toContain('1 transaction in 1 file, ✓ 12 handled, ✗ 5 wrong (1 report), ○ 0 open');
   });
 
   it('exits with 0 if no cell is wrong', async () => {
@@ -159,7 +159,7 @@ describe('kafka-transactions map', () => {
     const { out } = await invoked(['map', '--rows', 'src/lost.js'], folder);
 
     expect(out).toMatch(/ {4}✗ ProducerFencedException: aborts :8 → swallowed :7 \[1\]/);
-    expect(out).toMatch(/ {4}○ TimeoutException: aborts :8 → swallowed :7/);
+    expect(out).toMatch(/ {4}✗ TimeoutException: aborts :8 → swallowed :7 \[1\]/);
   });
 
   it.each([30, 40, 60, 80, 100, 110, 120, 200])('fits into %i columns', async (columns) => {

@@ -66,7 +66,7 @@ describe('map and comments that turn rules off', () => {
     const { code, out } = await invoked(['map', 'a.js'], project({ 'a.js': SUPPRESSED + second }));
 
     expect(code).toBe(1);
-    expect(out).toContain('✗ 1 wrong (1 report), ⊘ 1 suppressed (1 report)');
+    expect(out).toContain('✗ 5 wrong (1 report), ⊘ 5 suppressed (1 report)');
   });
 
   it.each([
@@ -93,7 +93,7 @@ describe('map and comments that turn rules off', () => {
     validate(JSON.parse(out));
     expect(validate.errors).toBeNull();
     expect(JSON.parse(out)).toMatchObject({
-      totals: { cells: { wrong: 0, open: 5 }, reports: 0, suppressed: { cells: 1, reports: 1 } },
+      totals: { cells: { wrong: 0, open: 5 }, reports: 0, suppressed: { cells: 5, reports: 1 } },
       files: [
         {
           tables: [

@@ -44,7 +44,11 @@ it.each([
 
   expect
     .soft(reports.map(({ file, rule }) => `${file} ${rule}`))
-    .toEqual(['loop.js no-replay-after-commit', 'recursion.js no-replay-after-commit']);
+    .toEqual([
+      'heartbeat.js no-ignored-failure',
+      'loop.js no-replay-after-commit',
+      'recursion.js no-replay-after-commit',
+    ]);
   // The recipe's `topic = 'orders'` is a default of the record, and has no place in the error's trace.
   expect(JSON.stringify(reports)).not.toContain('the error gets this default');
 });

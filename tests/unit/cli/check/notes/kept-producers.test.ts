@@ -27,7 +27,8 @@ const CALLS = [
 ] as const;
 
 it.each(CALLS)('names the handler and the call of `%s`, and passes', async (handler, _name, reaction) => {
-  const { code, reports, notes } = await checked(service(handler), '--error-on-unchecked');
+  const options = ['--error-on-unchecked', '--rule', 'no-ignored-failure: off'];
+  const { code, reports, notes } = await checked(service(handler), ...options);
 
   expect({ code, reports }).toEqual({ code: 0, reports: [] });
   expect(notes).toEqual([
@@ -50,7 +51,7 @@ it.each(CALLS)('lets the settings decide on `%s`', async (handler, name) => {
     notes: [],
   });
   expect(await checked(service(handler), '--settings', JSON.stringify({ surface: [name] }))).toMatchObject({
-    reports: [],
+    reports: handler.includes('catch {}') ? [{ rule: 'no-ignored-failure' }] : [],
     notes: [],
   });
 });
