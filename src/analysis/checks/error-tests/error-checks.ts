@@ -29,7 +29,6 @@ import { isHandledForFramework } from '../../engine/servers/error-handlers.ts';
 import type { Entry } from '../../engine/interpreter.ts';
 import type { Block, Location } from '../../ir/instructions.ts';
 import type { ErrorTests } from '../../kafka/errors/error-tests.ts';
-import { ABORTABLE } from '../../name-guesses/errors.ts';
 import type { Observer } from '../../kafka/events.ts';
 import { isCanonicalName, REPEATED_ABORT } from '../../../taxonomy/index.ts';
 import type { CheckContext } from '../check.ts';
@@ -203,7 +202,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       noteRethrowingSide(state, test, yes, no);
     },
     decided(state, operands) {
-      if (!operands.some((operand) => ABORTABLE.test(constantTextOf(operand) ?? ''))) return;
+      if (!operands.some((operand) => constantTextOf(operand) !== undefined)) return;
       // Once the producer is replaced, a tag can only choose a response.
       if (state.errors.some((error) => has(error, Status.ClosedOrReplaced))) return;
       const abortError = state.errors.find(({ table }) => table?.operation === 'abort');

@@ -46,7 +46,7 @@ export interface AbortHandling {
   readonly classifiers: Set<Site>;
   /** For each test, the handlers in which it only leads to a rethrow if it is true. */
   readonly rethrowing: Map<Location, Set<Location | undefined>>;
-  /** The aborts after whose failure the program compares something with a tag such as `'abortable'`. */
+  /** The aborts after whose failure the program compares something with a tag such as `'fatal'`. */
   readonly withReadTag: Set<Site>;
 }
 

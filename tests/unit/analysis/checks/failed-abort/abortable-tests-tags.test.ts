@@ -26,8 +26,17 @@ it("accepts it if nothing reads the tag of the abort's error", () => {
   expect(rulesIn(program('if (!aborted.ok) process.exit(1);'))).toEqual([]);
 });
 
-it('reports it if that tag chooses what follows', () => {
-  expect(rulesIn(program("if (!aborted.ok && aborted.kind !== 'abortable') process.exit(1);"))).toEqual([
-    RULE,
-  ]);
+it.each(["aborted.kind !== 'abortable'", "aborted.kind === 'fatal'"])(
+  'reports it if `%s` chooses what follows',
+  (test) => {
+    expect(rulesIn(program(`if (!aborted.ok && ${test}) process.exit(1);`))).toEqual([RULE]);
+  },
+);
+
+it('known miss: a tag that is a boolean, whose test looks like that of `ok`', () => {
+  const code = program('if (!aborted.ok && !aborted.kind) process.exit(1);')
+    .replace(" ? 'abortable' : 'fatal'", '')
+    .replace("done.kind !== 'abortable'", '!done.kind');
+
+  expect(rulesIn(code)).toEqual([]);
 });
