@@ -44,6 +44,7 @@ const isConnectionEvent = (event: Value): boolean =>
 const isPassive = (interpreter: Interpreter, listener: Value): boolean =>
   listener.kind === 'closure' &&
   !listener.fn.names.has('process') &&
+  !listener.fn.names.has('delete') && // `producers.delete(tenant)`
   !isRelevant(interpreter, listener) &&
   !hasWrites(interpreter, listener);
 

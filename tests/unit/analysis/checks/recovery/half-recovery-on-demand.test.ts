@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { CALLERS, CLOSE, onDemand, PUBLISHERS, QUEUES, script } from '../../../../harness/service-parts.ts';
 import { apart, reportsOn } from '../../../../harness/split-service.ts';
+import { KAFKAJS } from '../../../../harness/twins.ts';
 
 const IN_PUBLISHER = ['publisher.js no-defunct-producer-reuse'];
 const route = CALLERS['a route'];
@@ -57,4 +58,30 @@ it("reports a route that closes a producer of the top level, and throws a framew
     ${route('await publish(order);')}`;
 
   expect(reportsOn({ 'main.js': code })).toEqual(['main.js no-defunct-producer-reuse']);
+});
+
+it('accepts a cached producer that a listener evicts when it disconnects', () => {
+  const code = (listener: string) => `${KAFKAJS}
+    import { Worker } from 'bullmq';
+    const producers = new Map();
+    async function producerFor(tenant) {
+      let producer = producers.get(tenant);
+      if (!producer) {
+        producer = make();
+        producer.on(producer.events.DISCONNECT, () => ${listener});
+        await producer.connect();
+        producers.set(tenant, producer);
+      }
+      return producer;
+    }
+    new Worker('orders', async ({ data: { tenant, record } }) => {
+      const producer = await producerFor(tenant);
+      try { const tx = await producer.transaction(); await tx.send(record); await tx.commit(); }
+      catch (error) { await producer.disconnect(); throw error; }
+    });`;
+
+  expect(reportsOn({ 'main.js': code('producers.delete(tenant)') })).toEqual([]);
+  expect(reportsOn({ 'main.js': code('console.warn(tenant)') })).toEqual([
+    'main.js no-defunct-producer-reuse',
+  ]);
 });
