@@ -152,8 +152,16 @@ export interface Branch {
 
 export type Terminator =
   | { readonly op: 'jump'; readonly target: Block }
-  /** The back edge of the loop at `at`. An endless loop has no test that can end it, as `while (true)`. */
-  | { readonly op: 'repeat'; readonly target: Block; readonly at: Location; readonly isEndless: boolean }
+  /** The back edge of the loop at `at`. */
+  | {
+      readonly op: 'repeat';
+      readonly target: Block;
+      readonly at: Location;
+      /** It has no test that can end it, as `while (true)`. */
+      readonly isEndless: boolean;
+      /** It runs over neither a list nor a counter, as `while (isRunning)`. */
+      readonly isOpenEnded: boolean;
+    }
   | Branch
   | {
       readonly op: 'next';

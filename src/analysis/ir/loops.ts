@@ -48,6 +48,12 @@ function lowerInit(b: Builder, { init }: TSESTree.ForStatement): void {
 const isEndless = (node: LoopNode): boolean =>
   'test' in node && (!node.test || (node.test.type === T.Literal && Boolean(node.test.value)));
 
+function isOpenEnded(node: LoopNode): boolean {
+  if (node.type === T.ForOfStatement) return node.await;
+  if (node.type === T.ForStatement) return !node.test || !node.update;
+  return node.type !== T.ForInStatement;
+}
+
 /** The header starts each iteration. The latch, to which `continue` leads, ends it with the back edge. */
 export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[]): void {
   const [header, latch, done] = [b.newBlock(), b.newBlock(), b.newBlock()];
@@ -77,5 +83,8 @@ export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[])
   b.enter(latch);
   if (node.type === T.ForStatement && node.update) b.expression(node.update);
   if (node.type === T.DoWhileStatement) lowerTest(b, node.test, done);
-  b.end({ op: 'repeat', target: header, at, isEndless: isEndless(node) }, done);
+  b.end(
+    { op: 'repeat', target: header, at, isEndless: isEndless(node), isOpenEnded: isOpenEnded(node) },
+    done,
+  );
 }

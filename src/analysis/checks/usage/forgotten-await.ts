@@ -15,30 +15,34 @@ import type { Pending, State } from '../../domain/state.ts';
 import { isRejected } from '../../domain/values.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import type { Interpreter } from '../../engine/interpreter.ts';
-import type { IrModule, Location } from '../../ir/instructions.ts';
-import { instructionsOf } from '../../ir/uses.ts';
-import { isModelCode } from '../../project/project.ts';
+import { isUnused } from '../../ir/uses.ts';
 import { oncePer } from '../../../support/memoize.ts';
 import { about, certainOrigins, type Check } from '../check.ts';
+import { isCallThat } from '../queries/code-at.ts';
+import { userSite } from '../queries/report-sites.ts';
+import { MainTasks } from './main-tasks.ts';
 
-/** The places of the calls that are statements of their own, without `await` or `void`. */
-const bareCallsIn = oncePer(
-  ({ functions }: IrModule): ReadonlySet<Location> =>
-    new Set(
-      instructionsOf(functions, 'call').flatMap((call) =>
-        call.isDiscarded && !call.isAwaited ? call.at : [],
-      ),
-    ),
+const isBareCall = oncePer((site: Site, interpreter: Interpreter): boolean =>
+  isCallThat(interpreter, userSite(site), (call, fn) => !call.isAwaited && isUnused(call, fn)),
 );
 
-/** Whether a promise is that of a statement such as `publish(record);`, which has begun the transaction. */
-function isForgotten({ project, entry }: Interpreter, { site, call }: Pending): boolean {
-  if (isModelCode(site.at) || site === call.site || !call.begin?.chain.includes(site)) return false;
-  // Nothing waits for the top level, and an unhandled rejection of `main();` ends the process.
-  if (entry?.kind === 'module' && site.chain.length === 1) return false;
-  const module = project.moduleOf(site.at.file);
-  return module !== undefined && bareCallsIn(module).has(site.at);
-}
+/**
+ * Whether a promise is that of a statement which has begun the transaction, such as `publish(record);` or
+ * `records.forEach(publish);`.
+ */
+const isForgotten = (interpreter: Interpreter, { site, call }: Pending): boolean =>
+  site !== call.site && call.begin?.chain.includes(site) === true && isBareCall(site, interpreter);
+
+/**
+ * Whether an `async` function passes something to a call without `void`, and goes on. `flush();` has no input
+ * to lose, and `(request, response) => { handle(request, response); }` leaves the response to that call.
+ */
+const passesInputOn = (interpreter: Interpreter, site: Site): boolean =>
+  isCallThat(
+    interpreter,
+    userSite(site),
+    ({ args, isDiscarded }, { isAsync }) => isAsync && isDiscarded === true && args.length > 0,
+  );
 
 /** Whether a call rejects after one of its operations has failed, with that error or with another. */
 const rejectsAfterFailure = ({ errors }: State, { promise, site }: Pending): boolean =>
@@ -56,6 +60,7 @@ export const forgottenAwait: Check = ({ interpreter, report }) => {
   const inHandlers = new Map<Site, Pending>();
   /** The exits that follow a failed operation, and the calls that send a consumer's offsets. */
   const exitsAndOffsets = new Set<Site>();
+  const mainTasks = new MainTasks(interpreter);
 
   function reportDropped({ site, call }: Pending): void {
     report({
@@ -69,7 +74,8 @@ export const forgottenAwait: Check = ({ interpreter, report }) => {
   }
 
   function noteEnd(state: State): void {
-    for (const pending of state.pending.filter((each) => isForgotten(interpreter, each))) {
+    for (const pending of state.pending) {
+      if (!isForgotten(interpreter, pending) || mainTasks.isStartedBy(pending.site)) continue;
       if (rejectsAfterFailure(state, pending)) {
         reportDropped(pending);
       } else if (state.errors.length === 0 && isAwaitedByFramework(interpreter)) {
@@ -86,12 +92,14 @@ export const forgottenAwait: Check = ({ interpreter, report }) => {
       if (kind !== 'exit') noteEnd(state);
       else if (state.errors.some(({ table }) => table)) exitsAndOffsets.add(site);
     },
+    repeated: mainTasks.noteIteration,
     endedIteration: noteEnd,
     // A function that handles its own failures never rejects. That is enough for a best-effort event. It is
     // not if the function exits, or commits offsets: the handler has confirmed its input by then.
     finish() {
       for (const [site, pending] of inHandlers) {
-        if (exitsAndOffsets.values().some((inner) => isWithin(inner, site))) reportDropped(pending);
+        const needsAwait = exitsAndOffsets.values().some((inner) => isWithin(inner, site));
+        if (needsAwait && passesInputOn(interpreter, site)) reportDropped(pending);
       }
     },
   };

@@ -90,7 +90,8 @@ export function hazardsOf(layer: CallerLayer): Hazard[] {
 
   /** Whether nothing may wait for a call that can reject, or for a publisher that exits after a failure. */
   function mayDropFailure(use: CallUse, obligations: number): boolean {
-    const { call, fn, runs } = use;
+    const { call, fn, name } = use;
+    const runs = use.runs || (call.isDiscarded && (name === 'forEach' || name === 'map'));
     if (!runs || call.isAwaited || isReturnedAtOnce(call, fn) || goesOnAfterError(use)) return false;
     return (obligations & Obligation.HandleErrors) !== 0 || layer.publisherBehind(use) !== undefined;
   }

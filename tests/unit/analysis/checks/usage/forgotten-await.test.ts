@@ -54,6 +54,55 @@ it.each([
   expect(reportsOn(service(route(statement), QUEUE, publisher))).toEqual([]);
 });
 
+it.each([
+  'void publish(order);',
+  'order.lines.forEach(async (line) => { await publish(line); });',
+  'order.lines.forEach((line) => publish(line));',
+  'order.lines.map((line) => publish(line));',
+])('reports `%s` behind a queue', (statement) => {
+  expect(reportsOn(service(route(statement)))).toEqual(FLOATING);
+});
+
+it.each([
+  [
+    'leaves its response to that call',
+    `import express from 'express';
+    async function handle({ body }, response) { await publish(body); response.end(); }
+    express().post('/orders', (request, response) => { handle(request, response); });`,
+  ],
+  [
+    'only wakes a relay',
+    `async function flush() { for (const row of await unsent()) await publish(row); }
+    ${route('await insert(order); flush();')}`,
+  ],
+])('accepts a route that does not await a publisher which exits, and %s', (_, caller) => {
+  expect(reportsOn(service(caller, QUEUE, PUBLISHERS.exiting))).toEqual([]);
+});
+
+describe.each(Object.entries({ 'with a queue': QUEUE, alone: 'export const publish = transact;' }))(
+  'a task that is started in the background, %s',
+  (_, queue) => {
+    const reportsWith = (loop: string, start: string) =>
+      reportsOn(
+        service(`async function relay(signal) { ${loop} await publish(await take()); }\n${start}`, queue),
+      );
+
+    it.each([
+      ['while (!signal.aborted)', 'async function main() { relay(stop.signal); listen(); }\nmain();'],
+      ['for (;;)', 'export class Relay { async onModuleInit() { relay(); } }'],
+      ['for await (const tick of ticks)', 'database.connect().then(() => { relay(); });'],
+    ])('is not awaited if it loops with `%s`', (loop, start) => {
+      expect(reportsWith(loop, start)).toEqual([]);
+    });
+
+    it('must be awaited if it loops over a counter', () => {
+      const start = 'export async function save() { relay(); }';
+
+      expect(reportsWith('for (let page = 0; page < pages; page++)', start)).toEqual(FLOATING);
+    });
+  },
+);
+
 it('accepts a timer that does not await a publisher which exits', () => {
   const timer = "setInterval(() => { publish({ id: 'beat' }); }, 1000);";
 
