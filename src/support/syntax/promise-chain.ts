@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from './estree.ts';
 import { calledMethod } from './static-name.ts';
-import { unwrapped, wrapped } from './unwrapped.ts';
+import { wrapped } from './unwrapped.ts';
 
 /** Whether a node calls `then`, `catch` or `finally`. */
 export const isChainCall = (node: TSESTree.Node): boolean =>
@@ -18,13 +18,6 @@ export function nextInChain(promise: TSESTree.Node): TSESTree.CallExpression | u
 export function chainEnd(promise: TSESTree.Node): TSESTree.Node {
   const next = nextInChain(promise);
   return next ? chainEnd(next) : wrapped(promise);
-}
-
-/** The expression with which a chain starts. */
-export function chainStart(chain: TSESTree.Node): TSESTree.Node {
-  const node = unwrapped(chain);
-  const receiver = isChainCall(node) ? calledMethod(node)?.receiver : undefined;
-  return receiver ? chainStart(receiver) : node;
 }
 
 /** The rejection handler of `.catch(handler)` or `.then(_, handler)`. */

@@ -23,10 +23,9 @@ function parsedBy(parse: (text: string) => unknown, text: string): unknown {
 }
 
 /** `jsonc` allows comments and trailing commas. */
-export function readConfig(file: string, format: 'json' | 'jsonc' | 'yaml'): Fields | undefined {
+export function readConfig(file: string, format: 'jsonc' | 'yaml'): Fields | undefined {
   const text = readSource(file);
   if (text === undefined) return undefined;
-  if (format === 'json') return fieldsOf(parsedBy(JSON.parse, text));
   if (format === 'jsonc') {
     return fieldsOf(parsedBy(JSON.parse, text) ?? loadLibrary('jsonc-parser').parse(text));
   }
