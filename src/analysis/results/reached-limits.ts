@@ -7,7 +7,6 @@ import {
   MAX_STATES,
 } from '../coverage-limits.ts';
 import { userSite } from '../checks/queries/report-sites.ts';
-import { isOfTransaction } from '../domain/errors.ts';
 import { encloses, entrySiteOf, type Site } from '../domain/sites.ts';
 import type { Gap, Limit } from '../engine/limits/ledger.ts';
 import { gapsAt } from '../engine/limits/gaps.ts';
@@ -18,6 +17,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.
 import { nodeOf, remoteLocationOf, type Nodes } from './findings/findings.ts';
 import { unsearchedEntries } from './footprint.ts';
 import type { ReachedLimit } from '../result.ts';
+import { transactionSitesOf } from './runs/operation-records.ts';
 import type { Run } from './runs/run-checks.ts';
 
 const MAXIMA = {
@@ -52,10 +52,6 @@ export function gapsAtNode(run: Run, { range: [start, end] }: TSESTree.Node): Se
   if (run.project.limits.length > 0) gaps.add('limit');
   return gaps;
 }
-
-/** The sites of the operations that belong to a transaction. */
-const transactionSitesOf = ({ operations }: Run): Site[] =>
-  [...operations.values()].filter(isOfTransaction).map(({ site }) => site);
 
 const hasTransaction = (run: Run): boolean =>
   transactionSitesOf(run).length > 0 || namesBegin(run.project.linted.main);

@@ -1,9 +1,9 @@
 /* Lists what the user has to check by hand where the step budget has cut the analysis of a caller. */
-import { isOfTransaction } from '../../domain/errors.ts';
 import { encloses, entrySiteOf, type Site } from '../../domain/sites.ts';
 import type { IrFunction, Location } from '../../ir/instructions.ts';
 import type { Concern, UncheckedCall } from '../../result.ts';
 import { namesBegin } from '../../selection/relevance.ts';
+import { transactionSitesOf } from '../runs/operation-records.ts';
 import type { Run } from '../runs/run-checks.ts';
 import { isWorthNoting, type Hazard } from './hazards.ts';
 import type { CallerLayer } from './layers.ts';
@@ -14,9 +14,6 @@ interface CutEntry {
   /** An operation of a transaction that it has reached before it was cut. */
   readonly reached: Site | undefined;
 }
-
-const transactionSitesIn = ({ operations }: Run): Site[] =>
-  [...operations.values()].filter(isOfTransaction).map(({ site }) => site);
 
 /** The function through which a call enters the file that has an operation. */
 function publisherOf({ project }: Run, { at: { file }, chain }: Site): IrFunction | undefined {
@@ -45,7 +42,7 @@ function cutCallAt(
   run: Run,
 ): UncheckedCall | undefined {
   const { call } = use;
-  const sites = transactionSitesIn(run);
+  const sites = transactionSitesOf(run);
   // The operation to which the call leads. The entry point may be a callback that is written in the call.
   const site = encloses(call.at, entry)
     ? reached
@@ -65,7 +62,7 @@ function cutCallAt(
  */
 export function cutCallsOf(run: Run, entries: readonly Location[]): UncheckedCall[] {
   const { demand, coverage, consumers } = run;
-  const sites = transactionSitesIn(run);
+  const sites = transactionSitesOf(run);
   const reaches = [...coverage.entries].map(([{ at }, { calls }]) => ({ at, calls }));
   const isFinished = (fn: IrFunction): boolean => coverage.entries.has(fn) && !entries.includes(fn.at);
 

@@ -1,6 +1,6 @@
 /* Records the operations that a run reaches, and the entry points from which it reaches them. */
 import type { Operation } from '../../../taxonomy/index.ts';
-import type { OperationCall } from '../../domain/errors.ts';
+import { isOfTransaction, type OperationCall } from '../../domain/errors.ts';
 import { entrySiteOf, type Site } from '../../domain/sites.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import { packageHolding } from '../../engine/packages/package-calls.ts';
@@ -42,6 +42,10 @@ export const newOperationRecords = (): OperationRecords => ({
   repeated: new Set(),
   jobs: new Set(),
 });
+
+/** The sites of the operations that belong to a transaction. */
+export const transactionSitesOf = ({ operations }: OperationRecords): Site[] =>
+  [...operations.values()].filter(isOfTransaction).map(({ site }) => site);
 
 function noteEntryPoint(
   { consumers, fireAndForget, unguardedEntries, timers, repeated, jobs }: OperationRecords,
