@@ -79,11 +79,11 @@ describe('the fate of a producer', () => {
     expect(await explained(folder, 'a.js')).toMatch(/Not reported:\n.*require-application-recoverable-path/);
   });
 
-  it('is not reported if the next call reads the flag', async () => {
+  it('leaves only the dropped records if the next call reads the flag', async () => {
     const folder = project({ ...MANIFEST, 'a.js': replacing });
     const reason = /`explain` gives the reason: "(.*)"/.exec(PAGE)?.[1];
 
-    expect(await reportsIn(folder)).toEqual([]);
+    expect(await reportsIn(folder)).toEqual(['a.js:19 warning no-ignored-failure']);
     expect(await explained(folder, 'a.js')).toContain(`require-application-recoverable-path: ${reason}\n`);
   });
 });
