@@ -64,6 +64,14 @@ it.each<[string, Steps]>([
       caller: `export class Relay { constructor(outbox) { this.outbox = outbox; } async run() { ${LOOP} } }`,
     },
   ],
+  [
+    'a script that closes its database',
+    { beforeCommit: MARK, afterCommit: 'console.info(row.id);', caller: `${LOOP} await db.end();` },
+  ],
+  [
+    'a loop that loads its next row',
+    { beforeCommit: MARK, caller: 'for (;;) { const row = await db.next(); STEP }' },
+  ],
 ])('reports %s', (_, steps) => {
   expect(verdictOf(relay(steps))).toEqual([ERROR]);
 });
@@ -98,6 +106,39 @@ it.each<[string, Steps]>([
       caller: `export async function run(transaction) { ${LOOP} }`,
     },
   ],
+  [
+    'a tagged template in the callback of unknown code',
+    {
+      beforeCommit: 'await sql`UPDATE outbox SET sent_at = now() WHERE id = ${row.id}`;',
+      caller: `await db.begin(async (sql) => { ${LOOP} });`,
+    },
+  ],
+  ['a unit of work', { beforeCommit: MARK, caller: `await db.unitOfWork.run(async () => { ${LOOP} });` }],
+  [
+    'a unit of work that gets a parameter',
+    { beforeCommit: MARK, caller: `await db.unitOfWork.run(async (scope) => { ${LOOP} });` },
+  ],
+  [
+    "a job's progress",
+    {
+      beforeCommit: "await job.updateProgress({ stage: 'sent' });",
+      caller:
+        "import { Worker } from 'bullmq'; new Worker('rows', async (job) => { const row = job.data; STEP });",
+    },
+  ],
+  [
+    'a lease, if the receipt follows the commit',
+    { beforeCommit: 'await db.outbox.updateLease(row.id);', afterCommit: MARK },
+  ],
+  [
+    'an acknowledgement that waits in a pipeline',
+    {
+      beforeCommit: "acks.xack('rows', 'relay', row.id);",
+      caller: `const acks = db.pipeline(); ${LOOP} console.info(await acks.exec());`,
+    },
+  ],
+  ['a write that is flushed after the commit', { beforeCommit: MARK, afterCommit: 'await db.flush();' }],
+  ['a later commit by a method', { beforeCommit: MARK, afterCommit: 'await db.commitTransaction();' }],
 ])('accepts %s', (_, steps) => {
   expect(verdictOf(relay(steps))).toEqual([]);
 });
