@@ -10,6 +10,7 @@
  */
 import type { ErrorOrigin } from '../../domain/errors.ts';
 import type { Site } from '../../domain/sites.ts';
+import { isBefore } from '../queries/report-sites.ts';
 import type { Receipt } from './receipts.ts';
 import { beginOf, type FailureEffect, type Reached, type RecordedEffects } from './recorded-effects.ts';
 
@@ -80,6 +81,8 @@ export class PathComparison {
     const bySite = Map.groupBy(reached, ({ effect }) => effect.site);
     for (const effect of this.effects.afterCommitOf(origin).values()) {
       if (effect.isExit || !counts(effect)) continue;
+      // A failure that leaves its loop skips the next row's `await archive(row)`. That undoes no receipt.
+      if (receipt && effect.site && isBefore(effect.site, beginOf(origin))) continue;
       ignored &= variantsOf(byKey.get(effect.key)) | variantsOf(effect.site && bySite.get(effect.site));
     }
     return ignored;
@@ -95,10 +98,10 @@ export class PathComparison {
     return this.effects.otherWork.receiptsForRecords(this.allReceiptsOf(origin), beginOf(origin));
   }
 
-  /** The receipts after a commit that a call after the failure repeats, with their sites there. */
-  repeatedReceiptsOf(origin: ErrorOrigin): Receipt[] {
+  /** The receipts among the given ones that a call after the failure repeats, with their sites there. */
+  repeatedReceiptsOf(origin: ErrorOrigin, among = this.receiptsOf(origin)): Receipt[] {
     const afterCommit = this.effects.afterCommitOf(origin);
-    const receipts = new Set(this.receiptsOf(origin));
+    const receipts = new Set(among);
     return this.effects.afterFailureOf(origin).flatMap(({ effect: { exactKey, site } }) => {
       const receipt = afterCommit.get(exactKey)?.receipt;
       return site && receipt && receipts.has(receipt) ? { ...receipt, site } : [];

@@ -3,7 +3,7 @@
  *
  * Reports a handler that discards a failed transaction, after which the program gives a receipt for its
  * records as it does after a commit. records/path-comparison.ts compares the two paths, and
- * records/receipts.ts says what a receipt is.
+ * records/receipts.ts says what a receipt is. One that may be for other work gets only the warning.
  *
  * Reported:
  *   try { await transact(record); } catch { producer = await connectProducer(); }
@@ -20,6 +20,7 @@ import { isUnused } from '../../ir/uses.ts';
 import { reportError, type Check } from '../check.ts';
 import { isCallThat } from '../queries/code-at.ts';
 import { soleError } from '../queries/sole-error.ts';
+import type { Receipt } from '../records/receipts.ts';
 import { silenceReasonAt } from '../silence-reason.ts';
 import { droppedFailuresOf, type DroppedFailure } from './dropped-failures.ts';
 
@@ -47,20 +48,33 @@ export const receiptAfterFailure: Check = (context) => {
   const suspects = new Map<string, Suspect>();
 
   function judge({ error, origin, handler, laterCalls, isDiscarded }: Suspect): void {
-    const receipts = records.comparison.repeatedReceiptsOf(origin).filter(({ site }) => laterCalls.has(site));
-    // Less excuses `markSent(row)` than `unlink(file)`, so the first kind decides if there are both.
-    const receipt = receipts.find(({ mayBeOwnWork }) => !mayBeOwnWork) ?? receipts[0];
+    const { comparison } = records;
+    const repeatedAmong = (candidates: Receipt[]): Receipt | undefined => {
+      const receipts = comparison
+        .repeatedReceiptsOf(origin, candidates)
+        .filter(({ site }) => laterCalls.has(site));
+      // Less excuses `markSent(row)` than `unlink(file)`, so the first kind decides if there are both.
+      return receipts.find(({ mayBeOwnWork }) => !mayBeOwnWork) ?? receipts[0];
+    };
+    const forRecords = repeatedAmong(comparison.receiptsOf(origin));
+    const receipt = forRecords ?? repeatedAmong(comparison.allReceiptsOf(origin));
     if (!receipt || !isDiscarded()) return;
 
     const mask = records.ignoredVariantsOf(error, origin, receipt);
+    const places = { site: handler, related: receipt.site };
+    // The receipt may be for other work on the input:
+    //   await insert(row); try { await publish(row); } finally { channel.ack(row); }
+    if (!forRecords) {
+      if (mask !== 0n) reportError(context, { ...origin, mask }, { kind: 'ignored-failure', ...places });
+      return;
+    }
     reportError(
       context,
       { ...origin, mask },
       {
         kind: 'receipt',
         detail: 'confirmed',
-        site: handler,
-        related: receipt.site,
+        ...places,
         receipt,
         unless: () => mask === 0n && silenceReasonAt(receipt.site, 'receipt'),
       },

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { QUEUED_PUBLISHER } from '../../../../harness/publisher-program.ts';
 import { messageTextsOf } from '../../../../harness/reports.ts';
 import { HERE, itTellsApart, twins } from '../../../../harness/twins.ts';
+import { verdictOf, WARNING } from './receipt-programs.ts';
 
 const SAVE = 'await db.saveCursor(row.id);';
 const LOG = 'console.error(error);';
@@ -56,6 +57,17 @@ it('asks to read the failed record again', () => {
   expect(messageTextsOf(withHandler(LOG))).toEqual([
     'This handler drops errors from `commit()` (line 8), so `saveCursor()` on line 16 moves past the failed records in the next iteration. After a failure, go on to no later record: read again from the last saved position, now or in the next run (readers must skip duplicates).',
   ]);
+});
+
+it.each([
+  ['before the transaction', 'await db.archive(row); await publish(row);'],
+  ['after the transaction', 'await publish(row); await db.index(row);'],
+  ['that makes the record', 'await publish({ text: row.id + (await db.encrypt(row.text)) });'],
+])('only warns if the row has other work %s', (_, work) => {
+  const verdictWith = (handler: string): string[] =>
+    verdictOf(withHandler(handler).replace('await publish(row);', work));
+
+  expect([LOG, 'break;', 'await db.saveForRetry(row);'].map(verdictWith)).toEqual([[WARNING], [], []]);
 });
 
 // knownMiss: with further data, each row may have a cursor of its own.

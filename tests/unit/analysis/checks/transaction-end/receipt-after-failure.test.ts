@@ -96,6 +96,23 @@ describe('a relay', () => {
     expect(verdictOf(relay('throw error;', 'finally { await db.markSent(row); }'))).toEqual([ERROR]);
   });
 
+  it.each(['finally', `catch (error) { ${LOG} throw error; } finally`])(
+    'gets the warning if the row has other work, and `%s` marks it',
+    (clauses) => {
+      const step = `await db.archive(row); try { await publish(row); } ${clauses} { await db.markSent(row); }`;
+
+      expect(verdictOf(`${PRELUDE}\nfor (const row of await db.unsent()) { ${step} }`)).toEqual([WARNING]);
+    },
+  );
+
+  it('gets one warning if its `finally` acknowledges other work, and its caller logs the error', () => {
+    const code = `${PRELUDE}
+      async function handle(row) { await db.insert(row); try { await publish(row); } finally { channel.ack(row); } }
+      channel.consume('rows', (row) => handle(row).catch(console.error));`;
+
+    expect(verdictOf(code)).toEqual([WARNING]);
+  });
+
   it.each([
     ['a flag that only a commit sets', 'db.isHealthy = true;', 'db.isHealthy = false;', 'markSent'],
     ['a clean-up before a deletion', '', 'await db.cleanUp();', 'delete'],
