@@ -14,6 +14,7 @@ import type { Site } from '../../domain/sites.ts';
 import { isRejected } from '../../domain/values.ts';
 import { isSubset, without } from '../../domain/variants.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
+import type { Call, IrFunction } from '../../ir/instructions.ts';
 import { isInspected, isReturnedAtOnce } from '../../ir/uses.ts';
 import { hasLeftRecordsBehind } from '../../kafka/records/record-changes.ts';
 import { reportError, type Check } from '../check.ts';
@@ -26,6 +27,9 @@ import { droppedFailuresOf, type DroppedFailure } from './dropped-failures.ts';
 /** The number of calls that a handler shares with the failed one. */
 const depthOf = ({ handler, origin }: DroppedFailure): number =>
   divergence(handler, origin.site).chain.length;
+
+const isInLoop = (call: Call, { blocks }: IrFunction): boolean =>
+  blocks.some((block) => block.isInLoop && block.instructions.includes(call));
 
 export const ignoredFailure: Check = (context) => {
   const { interpreter, records, fates } = context;
@@ -43,11 +47,13 @@ export const ignoredFailure: Check = (context) => {
     !has(error, Status.Counted) && records.isAlwaysSentAgain(origin);
 
   /**
-   * The caller learns of the failure in `if (!(await ship(row))) break;`. That is not enough if it goes on to
-   * a response, or if a framework takes its return for a success.
+   * A loop that stops at a failure ends as it does after its last commit, but has learned of the failure:
+   *   for (const row of rows) if (!(await ship(row))) break;
+   * That is not enough if it goes on to a response, or if a framework takes its return for a success.
    */
   function isStatusHeeded({ error, origin, handler, entry }: DroppedFailure): boolean {
     if (!has(error, Status.Returned) || behaviourOf(entry).ignoresThrow) return false;
+    if (!handler.chain.some((step) => isCallThat(interpreter, step, isInLoop))) return false;
     const call = handler.chain.findLast((step) =>
       isCallThat(interpreter, step, (code, fn) => !isReturnedAtOnce(code, fn)),
     );
@@ -92,8 +98,9 @@ export const ignoredFailure: Check = (context) => {
         const { error, origin, handler, isDiscarded } = failure;
         const known = reported.get(origin.site) ?? 0n;
         if (isSubset(origin.mask, known) || polled.has(beginOf(origin)) || !isDiscarded()) continue;
-        if (isRolledBack(failure) || isStatusHeeded(failure) || fates.unseenEffects.isSurfaced(origin))
+        if (isRolledBack(failure) || isStatusHeeded(failure) || fates.unseenEffects.isSurfaced(origin)) {
           continue;
+        }
         const mask = without(records.ignoredVariantsOf(error, origin), known);
         if (mask === 0n) continue;
         reported.set(origin.site, known | mask);

@@ -496,6 +496,18 @@ describe('across files', () => {
       route("if (!(await ship(row))) console.warn('lost'); response.end();"),
       'app.js',
     ],
+    [
+      'a status that an exported function only logs',
+      WITH_STATUS,
+      "export async function run(row) { if (!(await ship(row))) console.warn('not sent'); }",
+      'app.js',
+    ],
+    [
+      'a publisher whose caller has other work and a receipt',
+      HIDING,
+      'for (const row of await db.rows()) { await db.archive(row); await ship(row); await db.markSent(row); }',
+      'bus.js',
+    ],
   ])('warns once of %s', (_, ship, caller, file) => {
     expect(warnedFiles(ship, caller)).toEqual([`${file} ${WARNING}`]);
   });
@@ -504,7 +516,10 @@ describe('across files', () => {
     '',
     route('response.sendStatus((await ship(row)) ? 202 : 503);'),
     'for (const row of await db.rows()) if (!(await ship(row))) break;',
-    "export async function run(row) { if (!(await ship(row))) console.warn('not sent'); }",
+    `async function step(row) { if (!(await ship(row))) return false; return true; }
+    for (const row of await db.rows()) if (!(await step(row))) break;`,
+    "export async function run(row) { if (!(await ship(row))) throw new Error('not sent'); }",
+    'export async function run(row) { if (!(await ship(row))) return false; return true; }',
   ])('accepts a status with the caller `%s`', (caller) => {
     expect(warnedFiles(WITH_STATUS, caller)).toEqual([]);
   });
