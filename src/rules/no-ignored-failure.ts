@@ -2,6 +2,8 @@
  * The checks behind this rule, in src/analysis:
  *
  * - checks/transaction-end/ignored-failure.ts
+ * - checks/transaction-end/passed-cursor.ts
+ * - checks/transaction-end/receipt-after-failure.ts
  */
 import { createRule } from './create-rule.ts';
 

@@ -1,4 +1,5 @@
 /* The work that a new exception would skip on its way out of a function. */
+// eslint-disable-next-line import-x/no-restricted-paths -- this guess only withholds a fix
 import { looksLikeRelease } from '../../analysis/name-guesses/locks.ts';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.ts';
 import { isFunction, isLoop } from '../../support/syntax/node-kinds.ts';

@@ -70,7 +70,7 @@ describe.each(RECIPES)('the recipe for %s, %s', (client, name) => {
   });
 
   // A program must not be clean merely because the analysis fails to follow it.
-  // knownMiss: with the swallowed commit, Platformatic's outbox reaches the limit of steps in one entry point.
+  // knownMiss: with the swallowed commit, Platformatic's outbox reaches an entry point's limit of steps.
   const fails = client === 'platformatic' && name === 'outbox';
   it('is reported once it goes on after a failed commit', { fails }, () => {
     const code = recipeSource(client, name).replace(

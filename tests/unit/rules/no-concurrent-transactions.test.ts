@@ -113,10 +113,10 @@ it('leaves an async `forEach` to `no-floating-transaction-call`, unless that rul
   const code =
     PUBLISHERS.kafkajs + exported('records.forEach(async (record) => { await publish(record); });');
   const { strict } = plugin.configs;
-  const errorsWith = (rules) =>
+  const errorsWith = (rules: object) =>
     messagesOf(code, 'a.js', { ...strict, rules: { ...strict.rules, ...rules } })
-      .filter(({ ruleId }) => /concurrent|floating/.test(ruleId))
-      .map(({ ruleId }) => ruleId.split('/')[1]);
+      .filter(({ ruleId }) => /concurrent|floating/.test(String(ruleId)))
+      .map(({ ruleId }) => ruleId?.split('/')[1]);
 
   expect(errorsWith({})).toEqual(['no-floating-transaction-call']);
   expect(errorsWith({ 'kafka-transactions/no-floating-transaction-call': 'off' })).toEqual([

@@ -1,6 +1,6 @@
 /*
- * Tells whether a program does anything about a failed abort, for swallowed-abort.ts. An alert is no reaction,
- * nor is a call that follows a successful abort too:
+ * Tells whether a program does anything about a failed abort, for swallowed-abort.ts. An alert is no
+ * reaction, nor is a call that follows a successful abort too:
  *
  *   producer.abortTransaction((abortError) => { if (abortError) alertOps(abortError); done(error); });
  */
@@ -64,8 +64,9 @@ export class AbortReactions {
       const passed = state.errors.find(
         (error) => kind === 'passes-on' && isOfAbort(error) && error.bit & taint,
       );
-      for (const origin of passed?.origins ?? [])
+      for (const origin of passed?.origins ?? []) {
         this.#recipients.getOrInsert(origin.site, new Set()).add(site);
+      }
     },
     exit: ({ kind, state, site }) => {
       if (kind === 'exit') this.#noteStep(state, site);

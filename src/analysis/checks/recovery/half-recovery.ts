@@ -62,7 +62,7 @@ function isLeftInMap({ interpreter, state, producer }: OperationEvent, defect: D
   );
 }
 
-/** Whether the failed call has created the producer that the next call gets, as `producer ??= create()` does. */
+/** Whether the failed call has created the next call's producer, as `producer ??= create()` does. */
 function isCreatedOnDemand({ error, origin, begin }: Suspect): boolean {
   const creation = creationSiteOf(error.producer);
   const failedCall = entrySiteOf(origin.site);

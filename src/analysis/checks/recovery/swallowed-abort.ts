@@ -59,8 +59,9 @@ export const abortsLeftToUnseenCode = runState(() => new Set<Site>());
 function goesOn({ interpreter, fates }: CheckContext, abortError: ErrorRecord, exit?: Exit): boolean {
   if (!exit) return has(abortError, Status.Caught);
   // `write(tx, record)` leaves the rest to the known caller that has begun the transaction.
-  if (exit.kind === 'exit' || interpreter.entry?.isInTransaction || fates.isStopping(exit.state))
+  if (exit.kind === 'exit' || interpreter.entry?.isInTransaction || fates.isStopping(exit.state)) {
     return false;
+  }
   // An error that a consumer's handler throws stops that consumer, unless the client retries it.
   const { repeats, ignoresThrow } = behaviourOf(exit.entry);
   if (exit.kind === 'throw' && !isGuarded(abortError) && repeats && !ignoresThrow) return false;
@@ -143,15 +144,15 @@ export const swallowedAbort: Check = (context) => {
 
     const afterBegin = unknownPaths.get(origin.begin) ?? [];
     if (afterBegin.some(isBegunAnew)) return true;
-    // If the begin is in the `try`, the next call fails and then recovers. That does not excuse an abort whose
-    // error is dropped after one of Kafka's abortable errors.
+    // If the begin is in the `try`, the next call fails and then recovers. That does not excuse an abort
+    // whose error is dropped after one of Kafka's abortable errors.
     const recoversAtBegin =
       afterBegin.length > 0 && afterBegin.every((path) => escalates(context, path, suspect));
     const isOwnOrBare = !origin.call || !isGuarded(abortError);
     return recoversAtBegin && isOwnOrBare && suspect.exit !== undefined;
   }
 
-  /** The first step with which unknown errors recover. One in the handler that has made the abort is preferred. */
+  /** The first step with which unknown errors recover. One in the abort's handler is preferred. */
   function stepOf({ origin }: Path, handler: Site | undefined): Site | undefined {
     const all = suspectsOf(context).recoveries.byOperation.get(origin.site)?.bySite.values() ?? [];
     const recoveries = [...all].filter(({ mask }) => overlap(mask, origin.mask));

@@ -44,7 +44,7 @@ export const ignoredFailure: Check = (context) => {
 
   /** A loop that shuts down between two attempts has dropped nothing, unlike one whose attempts run out. */
   const isRetried = ({ error, origin }: DroppedFailure): boolean =>
-    !has(error, Status.Counted) && records.isAlwaysSentAgain(origin);
+    !has(error, Status.Bounded | Status.Counted) && records.isAlwaysSentAgain(origin);
 
   /**
    * A loop that stops at a failure ends as it does after its last commit, but has learned of the failure:

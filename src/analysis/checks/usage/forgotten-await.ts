@@ -49,7 +49,7 @@ const rejectsAfterFailure = ({ errors }: State, { promise, site }: Pending): boo
   isRejected(promise) &&
   errors.some((error) => error.table && certainOrigins(error).some((origin) => isWithin(origin.site, site)));
 
-/** Whether a framework takes the end of the entry point for the end of its work, as with a job or a record. */
+/** Whether a framework takes the end of the entry point for the end of its work, as with a job. */
 function isAwaitedByFramework({ entry }: Interpreter): boolean {
   const { repeats, isResultDiscarded } = behaviourOf(entry);
   return repeats !== undefined && !isResultDiscarded;

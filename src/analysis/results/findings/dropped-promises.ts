@@ -15,7 +15,7 @@ const droppedCallsOf = oncePer(({ reports }: Run): readonly CheckReport[] =>
   ),
 );
 
-/** Whether an `await` in the caller can repair a mistake. It cannot repair a resend in the callee, for one. */
+/** Whether an `await` in the caller can repair a mistake. It cannot repair a resend in the callee. */
 function dependsOnCaller({ kind, detail, earlier }: CheckReport): boolean {
   if (kind === 'concurrent') return detail === 'calls';
   if (kind === 'swallowed') return detail === 'unawaited';

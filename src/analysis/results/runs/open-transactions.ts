@@ -15,8 +15,8 @@ import type { Exit, Interpreter } from '../../engine/interpreter.ts';
 import type { Observer } from '../../kafka/events.ts';
 
 /**
- * Whether an uncaught error is the unhandled rejection of a timer or a listener. The application's own may also
- * end a script, or go to a job queue's listener, which may exit.
+ * Whether an uncaught error is the unhandled rejection of a timer or a listener. The application's own may
+ * also end a script, or go to a job queue's listener, which may exit.
  */
 function mayEndProcess(interpreter: Interpreter, { entry, kind }: Exit, error: ErrorRecord): boolean {
   if (kind !== 'throw' && has(error, Status.Caught)) return false;

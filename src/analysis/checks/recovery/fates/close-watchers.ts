@@ -98,8 +98,9 @@ export class CloseWatchers {
     },
     calledUnknown: (callee, call) => {
       const { state, site, code } = call;
-      if (code?.isOperand === true || code?.isThrown === true || isArgument(callee))
+      if (code?.isOperand === true || code?.isThrown === true || isArgument(callee)) {
         this.#nonSignals.add(site);
+      }
       if (settlesMessage(libraryNameOf(callee) ?? '')) this.#nonSignals.add(site);
       if (state.errors.length > 0 && concernsOnlyConsumer(this.interpreter, callee, call)) {
         this.#nonSignals.add(site);

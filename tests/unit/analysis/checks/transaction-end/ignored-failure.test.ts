@@ -37,6 +37,20 @@ while (true) { const row = await db.pop(); ${handled(handler)} }`;
   });
 });
 
+it('warns of a loop whose attempts run out, also if its duplicates are reported', () => {
+  const rulesWith = (ending: string) =>
+    lint(
+      exported(
+        `for (let i = 0; i < 3; i++) { try { await publish(row); return; } catch (error) { ${LOG} } } ${ending}`,
+      ),
+      'a.js',
+      'recommended',
+    ).map(({ rule }) => rule);
+
+  expect(rulesWith('')).toEqual(['no-replay-after-commit', 'no-ignored-failure']);
+  expect(rulesWith("throw new Error('Failed');")).toEqual(['no-replay-after-commit']);
+});
+
 describe('whatever else a route or a job does', () => {
   const job = (body: string): string => `${PRELUDE}\nnew Worker('rows', async (job) => { ${body} });`;
   const route = (body: string): string =>
