@@ -157,3 +157,13 @@ it('accepts a state on the way, if the same call writes the final one after the 
     numberedMessagesOf(relay({ beforeCommit: update('COMMITTING'), afterCommit: update('PUBLISHED') })),
   ).toEqual([]);
 });
+
+// knownMiss: only the name of unknown code makes a receipt, and this function's own calls have no such name.
+it.fails('reports a cursor that a function in the same file saves with an upsert', () => {
+  const save =
+    "async function saveCursor(id) { await db('cursors').insert({ last_id: id }).onConflict('name').merge(); }";
+
+  expect(verdictOf(relay({ beforeCommit: 'await saveCursor(row.id);', caller: `${save}\n${LOOP}` }))).toEqual(
+    [ERROR],
+  );
+});

@@ -41,6 +41,7 @@ it('warns of a loop whose attempts run out, also if its duplicates are reported'
   const rulesWith = (ending: string) =>
     lint(
       exported(
+        'row',
         `for (let i = 0; i < 3; i++) { try { await publish(row); return; } catch (error) { ${LOG} } } ${ending}`,
       ),
       'a.js',
