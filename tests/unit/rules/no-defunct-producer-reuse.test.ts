@@ -229,6 +229,33 @@ export async function publish(messages) {
       ],
     },
     {
+      name: 'gives the producer back to its pool after a failed commit',
+      code: kafkajs(`
+const idle = [];
+export async function publish(messages) {
+  const own = idle.pop() ?? new Kafka({}).producer({ transactionalId: 'orders-2' });
+  const transaction = await own.transaction();
+  await transaction.send({ topic: 'orders', messages });
+  try {
+    await transaction.commit();
+  } finally {
+    idle.push(own);
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'pooled',
+          message:
+            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `commit()` (line 8) has made it unusable. After any error, even from the begin or the abort, do not keep the producer: disconnect it, ignoring errors, and let the next transaction create a new producer.',
+          line: 10,
+          column: 5,
+          endLine: 10,
+          endColumn: 19,
+        },
+      ],
+    },
+    {
       name: 'goes on with fatal errors',
       code: rdkafka(`
 export async function publish(values, failed) {
