@@ -103,6 +103,43 @@ describe.each(Object.entries({ 'with a queue': QUEUE, alone: 'export const publi
   },
 );
 
+// knownMiss: a loop that ends with its input is taken for one that runs until the program stops.
+it.fails.each([
+  [
+    'the lines of a file',
+    `async function publishFile(path) { for await (const line of linesOf(path)) await publish(line); }
+    async function main(path) { publishFile(path); await unlink(path); }
+    await main(process.argv[2]);`,
+  ],
+  [
+    'the pages of a query',
+    `async function exportSince(since) {
+      let page;
+      do { page = await list(since, page?.next); await publish(page); } while (page.next);
+    }
+    export async function nightly() { exportSince(await lastSync()); await saveLastSync(new Date()); }`,
+  ],
+])('reports the dropped call of a loop over %s', (_, caller) => {
+  expect(reportsOn(service(caller, 'export const publish = transact;'))).toEqual(FLOATING);
+});
+
+// knownFalse: only a loop, and only one that begins at start-up, counts as a background task.
+it.fails.each([
+  [
+    'calls itself',
+    `async function poll() { await publish(await take()); return poll(); }
+    async function main() { void poll(); listen(); }
+    await main();`,
+  ],
+  [
+    'is started by a route',
+    `async function relay() { while (isOn()) await publish(await take()); }
+    ${route('void relay();')}`,
+  ],
+])('accepts a background task that %s', (_, caller) => {
+  expect(reportsOn(service(caller))).toEqual([]);
+});
+
 it('accepts a timer that does not await a publisher which exits', () => {
   const timer = "setInterval(() => { publish({ id: 'beat' }); }, 1000);";
 
