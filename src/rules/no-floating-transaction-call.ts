@@ -20,6 +20,7 @@ const MESSAGE_IDS = {
   'before-close': 'beforeClose',
   race: 'race',
   dropped: 'dropped',
+  'dropped-loop': 'droppedLoop',
   unhandled: 'unhandled',
 } as const;
 
@@ -74,6 +75,10 @@ export const noFloatingTransactionCall = createRule({
     dropped: {
       problem: 'This drops the promise from {{call}}, so the code continues even if it fails.',
       help: '{{wait}}{{catching}}.',
+    },
+    droppedLoop: {
+      problem: 'This drops the promise from {{call}}, so the code continues even if it fails.',
+      help: '{{wait}}{{catching}}. If its loop must run in the background, add a `.catch()` that exits instead.',
     },
     unhandled: {
       problem: 'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection.',

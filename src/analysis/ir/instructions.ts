@@ -150,6 +150,15 @@ export interface Branch {
   readonly at: Location;
 }
 
+/**
+ * What ends a loop.
+ *
+ * - `count`: the end of a list or a counter.
+ * - `stop`: only other code or an error, as in `while (true)` and `while (!signal.aborted)`.
+ * - `unknown`: its input may, as in `for await` and `while (page.next)`.
+ */
+export type LoopEnd = 'count' | 'stop' | 'unknown';
+
 export type Terminator =
   | { readonly op: 'jump'; readonly target: Block }
   /** The back edge of the loop at `at`. */
@@ -159,8 +168,7 @@ export type Terminator =
       readonly at: Location;
       /** It has no test that can end it, as `while (true)`. */
       readonly isEndless: boolean;
-      /** It runs over neither a list nor a counter, as `while (isRunning)`. */
-      readonly isOpenEnded: boolean;
+      readonly endsBy: LoopEnd;
     }
   | Branch
   | {

@@ -5,6 +5,7 @@ import { lowerBinding } from './assignments.ts';
 import type { Builder } from './builder.ts';
 import { lowerCondition } from './conditions.ts';
 import type { Block } from './instructions.ts';
+import { endOf } from './loop-ends.ts';
 import { boundNames, lexicalNames } from './names.ts';
 
 function lowerTest(b: Builder, test: TSESTree.Node | null, done: Block): void {
@@ -48,12 +49,6 @@ function lowerInit(b: Builder, { init }: TSESTree.ForStatement): void {
 const isEndless = (node: LoopNode): boolean =>
   'test' in node && (!node.test || (node.test.type === T.Literal && Boolean(node.test.value)));
 
-function isOpenEnded(node: LoopNode): boolean {
-  if (node.type === T.ForOfStatement) return node.await;
-  if (node.type === T.ForStatement) return !node.test || !node.update;
-  return node.type !== T.ForInStatement;
-}
-
 /** The header starts each iteration. The latch, to which `continue` leads, ends it with the back edge. */
 export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[]): void {
   const [header, latch, done] = [b.newBlock(), b.newBlock(), b.newBlock()];
@@ -83,8 +78,5 @@ export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[])
   b.enter(latch);
   if (node.type === T.ForStatement && node.update) b.expression(node.update);
   if (node.type === T.DoWhileStatement) lowerTest(b, node.test, done);
-  b.end(
-    { op: 'repeat', target: header, at, isEndless: isEndless(node), isOpenEnded: isOpenEnded(node) },
-    done,
-  );
+  b.end({ op: 'repeat', target: header, at, isEndless: isEndless(node), endsBy: endOf(node) }, done);
 }

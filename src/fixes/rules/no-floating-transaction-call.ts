@@ -30,7 +30,8 @@ function canAwaitIn(fn: FunctionNode | undefined): boolean {
 }
 
 function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
-  const { node } = context.finding;
+  const { node, detail } = context.finding;
+  if (detail === 'dropped-loop') return []; // the loop may never end
   // If the finding is at a callback, as in `records.forEach(async …)`, the call that gets it is fixed.
   const call = isFunction(node) && node.parent.type === T.CallExpression ? node.parent : node;
   if (call.type !== T.CallExpression) return [];

@@ -66,7 +66,7 @@ export const forgottenAwait: Check = ({ interpreter, report }) => {
     report({
       ...about({ ...call.table, site: call.site }),
       kind: 'floating',
-      detail: 'dropped',
+      detail: mainTasks.detailOf(site),
       site,
       offender: call.site,
       related: call.site,

@@ -9,17 +9,29 @@ import { isWithin, type Site } from '../../domain/sites.ts';
 import type { State } from '../../domain/state.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import type { Interpreter } from '../../engine/interpreter.ts';
-import { functionAt } from '../queries/code-at.ts';
+import type { Call, IrFunction, LoopEnd } from '../../ir/instructions.ts';
+import { instructionsOf } from '../../ir/uses.ts';
+import { functionAt, isCallThat } from '../queries/code-at.ts';
+import { userSite } from '../queries/report-sites.ts';
 
-/** Whether a loop is a `while`, a `for (;;)` or a `for await`, and not one over a list or a counter. */
-function isOpenEnded(interpreter: Interpreter, loop: Site): boolean {
-  const blocks = functionAt(interpreter, loop)?.blocks ?? [];
-  return blocks.some(({ terminator: end }) => end.op === 'repeat' && end.at === loop.at && end.isOpenEnded);
+function endOf(interpreter: Interpreter, loop: Site): LoopEnd | undefined {
+  for (const { terminator } of functionAt(interpreter, loop)?.blocks ?? []) {
+    if (terminator.op === 'repeat' && terminator.at === loop.at) return terminator.endsBy;
+  }
+  return undefined;
 }
 
+const isStatement = ({ isDiscarded }: Call): boolean => isDiscarded === true;
+
+/** Whether a statement passes no input to its call, and its function awaits nothing after it. */
+const isLastStep = ({ args, at }: Call, fn: IrFunction): boolean =>
+  args.length === 0 && !instructionsOf([fn], 'await').some((later) => later.at.start > at.start);
+
 export class MainTasks {
-  /** The calls around an open-ended loop that goes on after its own commit. */
-  readonly #aroundLoops = new Set<Site>();
+  /** The calls around a loop that goes on after its own commit, until other code stops it. */
+  readonly #aroundEndlessLoops = new Set<Site>();
+  /** The same for a loop that may end with its input, such as the pages of a query. */
+  readonly #aroundOtherLoops = new Set<Site>();
 
   private readonly interpreter: Interpreter;
 
@@ -31,13 +43,28 @@ export class MainTasks {
     const hasCommitted = sessions.some(
       ({ phase, begin }) => phase === 'committed' && begin && isWithin(begin, loop),
     );
-    if (!isOnSuccessPath || !hasCommitted || !isOpenEnded(this.interpreter, loop)) return;
-    for (const call of loop.chain) this.#aroundLoops.add(call);
+    if (!isOnSuccessPath || !hasCommitted) return;
+    const end = endOf(this.interpreter, loop);
+    for (const call of loop.chain) {
+      if (end === 'stop') this.#aroundEndlessLoops.add(call);
+      if (end === 'unknown') this.#aroundOtherLoops.add(call);
+    }
   };
 
-  isStartedBy(call: Site): boolean {
-    const { entry } = this.interpreter;
-    if (entry?.kind === 'module' && call.chain.length === 1) return true;
-    return this.#aroundLoops.has(call) && !behaviourOf(entry).repeats;
+  isStartedBy(site: Site): boolean {
+    const { interpreter } = this;
+    if (interpreter.entry?.kind === 'module' && site.chain.length === 1) return true;
+    if (this.#aroundEndlessLoops.has(site)) return true;
+    if (!this.#aroundOtherLoops.has(site) || behaviourOf(interpreter.entry).repeats) return false;
+    return isCallThat(interpreter, userSite(site), (call, fn) => !isStatement(call) || isLastStep(call, fn));
+  }
+
+  /** A call that may start a task after all gets no suggestion, because the `await` might never end. */
+  detailOf(site: Site): 'dropped' | 'dropped-loop' {
+    const { interpreter } = this;
+    if (!this.#aroundOtherLoops.has(site)) return 'dropped';
+    const isSlip =
+      behaviourOf(interpreter.entry).repeats && isCallThat(interpreter, userSite(site), isStatement);
+    return isSlip ? 'dropped' : 'dropped-loop';
   }
 }

@@ -9,10 +9,10 @@ import type { CheckReport } from '../../checks/check.ts';
 import { entrySiteOf, isWithin } from '../../domain/sites.ts';
 import type { Run } from '../runs/run-checks.ts';
 
+const DROPPED = new Set<string | undefined>(['dropped', 'dropped-loop', 'never-awaited']);
+
 const droppedCallsOf = oncePer(({ reports }: Run): readonly CheckReport[] =>
-  reports.filter(
-    ({ kind, detail }) => kind === 'floating' && (detail === 'dropped' || detail === 'never-awaited'),
-  ),
+  reports.filter(({ kind, detail }) => kind === 'floating' && DROPPED.has(detail)),
 );
 
 /** Whether an `await` in the caller can repair a mistake. It cannot repair a resend in the callee. */

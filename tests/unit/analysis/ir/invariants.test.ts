@@ -41,7 +41,7 @@ it.each<[string, (parts: Parts) => unknown]>([
   [
     'repeats a block that is not an earlier loop header',
     ({ fn, entry, latch }) =>
-      (latch.terminator = { op: 'repeat', isEndless: false, isOpenEnded: false, target: entry, at: fn.at }),
+      (latch.terminator = { op: 'repeat', isEndless: false, endsBy: 'count', target: entry, at: fn.at }),
   ],
   [
     'has a handler that is not a later block of its function',

@@ -90,6 +90,8 @@ describe.each(Object.entries({ 'with a queue': QUEUE, alone: 'export const publi
     it.each([
       ['while (!signal.aborted)', 'async function main() { relay(stop.signal); listen(); }\nmain();'],
       ['for (;;)', 'export class Relay { async onModuleInit() { relay(); } }'],
+      ['while (true)', 'async function main() { relay(); await listen(); }\nmain();'],
+      ['while (isOn())', 'async function main() { void relay(stop.signal); await listen(); }\nmain();'],
       ['for await (const tick of ticks)', 'database.connect().then(() => { relay(); });'],
     ])('is not awaited if it loops with `%s`', (loop, start) => {
       expect(reportsWith(loop, start)).toEqual([]);
@@ -103,8 +105,7 @@ describe.each(Object.entries({ 'with a queue': QUEUE, alone: 'export const publi
   },
 );
 
-// knownMiss: a loop that ends with its input is taken for one that runs until the program stops.
-it.fails.each([
+it.each([
   [
     'the lines of a file',
     `async function publishFile(path) { for await (const line of linesOf(path)) await publish(line); }
@@ -119,11 +120,35 @@ it.fails.each([
     }
     export async function nightly() { exportSince(await lastSync()); await saveLastSync(new Date()); }`,
   ],
+  [
+    'the input of a serverless function',
+    `async function publishAll(records) { while (records.length) await publish(records.shift()); }
+    export async function handler(event) { publishAll(event.records); return { failures: [] }; }`,
+  ],
+  [
+    'batches, until a flag that it sets',
+    `async function drain() {
+      let isDone = false;
+      while (!isDone) { const batch = await take(); await publish(batch); isDone = batch.isLast; }
+    }
+    export async function stop() { drain(); await database.close(); }`,
+  ],
+  [
+    'batches, until a `break`',
+    `async function drain() { for (;;) { const batch = await take(); if (!batch) break; await publish(batch); } }
+    export async function stop() { drain(); await database.close(); }`,
+  ],
 ])('reports the dropped call of a loop over %s', (_, caller) => {
   expect(reportsOn(service(caller, 'export const publish = transact;'))).toEqual(FLOATING);
 });
 
-// knownFalse: only a loop, and only one that begins at start-up, counts as a background task.
+it('accepts an endless loop that a route starts', () => {
+  const relay = 'async function relay() { while (state.isOn) await publish(await take()); }';
+
+  expect(reportsOn(service(`${relay}\n${route('void relay();')}`))).toEqual([]);
+});
+
+// knownFalse: a function that calls itself is no loop, and a test that calls a function may end one.
 it.fails.each([
   [
     'calls itself',
@@ -132,7 +157,7 @@ it.fails.each([
     await main();`,
   ],
   [
-    'is started by a route',
+    'is started by a route, and tests its flag with a call',
     `async function relay() { while (isOn()) await publish(await take()); }
     ${route('void relay();')}`,
   ],
@@ -217,6 +242,20 @@ describe('the report', () => {
 
     expect(report).toMatchObject({ messageId: 'dropped' });
     expect(report?.suggestions).toBeUndefined();
+  });
+
+  it('has no suggestion for a loop that may never end', () => {
+    const caller = `async function relay(ticks) { for await (const tick of ticks) await publish(await take()); }
+      export async function start(ticks) { relay(ticks); await listen(); }`;
+    const report = reportOn(service(caller));
+
+    expect(report?.message).toBe(
+      `${PROBLEM} Await it. If its loop must run in the background, add a \`.catch()\` that exits instead.`,
+    );
+    expect(report?.suggestions).toBeUndefined();
+    expect(
+      reportsOn(service(caller.replace('relay(ticks);', 'relay(ticks).catch(() => process.exit(1));'))),
+    ).toEqual([]);
   });
 
   it('asks for a `catch` in a server that a rejection would end', () => {
