@@ -9,8 +9,7 @@ import { isWithin, type Site } from '../../domain/sites.ts';
 import type { State } from '../../domain/state.ts';
 import { behaviourOf } from '../../engine/entry-points/entry-kinds.ts';
 import type { Interpreter } from '../../engine/interpreter.ts';
-import type { Call, IrFunction, LoopEnd } from '../../ir/instructions.ts';
-import { instructionsOf } from '../../ir/uses.ts';
+import type { Call, LoopEnd } from '../../ir/instructions.ts';
 import { functionAt, isCallThat } from '../queries/code-at.ts';
 import { userSite } from '../queries/report-sites.ts';
 
@@ -22,10 +21,6 @@ function endOf(interpreter: Interpreter, loop: Site): LoopEnd | undefined {
 }
 
 const isStatement = ({ isDiscarded }: Call): boolean => isDiscarded === true;
-
-/** Whether a statement passes no input to its call, and its function awaits nothing after it. */
-const isLastStep = ({ args, at }: Call, fn: IrFunction): boolean =>
-  args.length === 0 && !instructionsOf([fn], 'await').some((later) => later.at.start > at.start);
 
 export class MainTasks {
   /** The calls around a loop that goes on after its own commit, until other code stops it. */
@@ -54,9 +49,7 @@ export class MainTasks {
   isStartedBy(site: Site): boolean {
     const { interpreter } = this;
     if (interpreter.entry?.kind === 'module' && site.chain.length === 1) return true;
-    if (this.#aroundEndlessLoops.has(site)) return true;
-    if (!this.#aroundOtherLoops.has(site) || behaviourOf(interpreter.entry).repeats) return false;
-    return isCallThat(interpreter, userSite(site), (call, fn) => !isStatement(call) || isLastStep(call, fn));
+    return this.#aroundEndlessLoops.has(site);
   }
 
   /** A call that may start a task after all gets no suggestion, because the `await` might never end. */

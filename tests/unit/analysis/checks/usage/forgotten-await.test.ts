@@ -91,10 +91,18 @@ describe.each(Object.entries({ 'with a queue': QUEUE, alone: 'export const publi
       ['while (!signal.aborted)', 'async function main() { relay(stop.signal); listen(); }\nmain();'],
       ['for (;;)', 'export class Relay { async onModuleInit() { relay(); } }'],
       ['while (true)', 'async function main() { relay(); await listen(); }\nmain();'],
-      ['while (isOn())', 'async function main() { void relay(stop.signal); await listen(); }\nmain();'],
-      ['for await (const tick of ticks)', 'database.connect().then(() => { relay(); });'],
     ])('is not awaited if it loops with `%s`', (loop, start) => {
       expect(reportsWith(loop, start)).toEqual([]);
+    });
+
+    it.each([
+      ['while (isOn())', 'async function main() { void relay(stop.signal); await listen(); }\nmain();'],
+      ['for await (const tick of ticks)', 'database.connect().then(() => { relay(); });'],
+    ])('needs a `.catch()` if `%s` may end with its input', (loop, start) => {
+      const handled = start.replace(/relay\(.*?\)/, '$&.catch(() => process.exit(1))');
+
+      expect(reportsWith(loop, start)).toEqual(FLOATING);
+      expect(reportsWith(loop, handled)).toEqual([]);
     });
 
     it('must be awaited if it loops over a counter', () => {
@@ -140,6 +148,30 @@ it.each([
   ],
 ])('reports the dropped call of a loop over %s', (_, caller) => {
   expect(reportsOn(service(caller, 'export const publish = transact;'))).toEqual(FLOATING);
+});
+
+describe('an import of rows', () => {
+  const reportsWith = (loop: string, statement: string) =>
+    reportsOn(
+      service(
+        `async function publishAll(rows) { ${loop} await publish(await rows.next()); return rows.count; }
+        async function main(rows) { ${statement} await markSent(rows); }
+        await main(await query());`,
+        'export const publish = transact;',
+      ),
+    );
+
+  it.each(['const count = publishAll(rows);', 'void publishAll(rows);'])(
+    'must not drop `%s`',
+    (statement) => {
+      expect(reportsWith('for await (const page of rows)', statement)).toEqual(FLOATING);
+    },
+  );
+
+  // knownMiss: a field that the loop does not assign is taken for a flag that only other code changes.
+  it.fails('must be awaited if a method of its input ends the loop', () => {
+    expect(reportsWith('while (rows.hasMore)', 'publishAll(rows);')).toEqual(FLOATING);
+  });
 });
 
 it('accepts an endless loop that a route starts', () => {
