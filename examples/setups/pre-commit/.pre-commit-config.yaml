@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 5173c2a024e2a91498c232eb5d5def27b4115fa4
+    rev: e014ff9777177da095e69bfcab5bac441208c5bc
     hooks:
       - id: kafka-transactions
         args: [--fix]
